@@ -8,12 +8,14 @@ import io.consenso.jackson2.Jackson2Codec;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.TableIndex;
+import io.consenso.storage.rocksdb.state.TablePrefetcher;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 
@@ -59,6 +61,7 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
     private static final List<String> WORDS = words();
 
     private final LongAccumulator longestPause = new LongAccumulator(Math::max, 0);
+    private final AtomicLong applied = new AtomicLong();
     private volatile long lastApplyNanos;
 
     Accounts() {
@@ -96,11 +99,26 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
         return change instanceof Payment payment ? Optional.of(payment.key()) : Optional.empty();
     }
 
+    /** Has no annotation, like {@link #idempotencyKey}. */
+    @SuppressWarnings("MissingOverride")
+    protected void prefetch(Change change, TablePrefetcher rows) {
+        if (change instanceof Transfer transfer) {
+            rows.get(PLAIN, transfer.from());
+            rows.get(PLAIN, transfer.to());
+        } else if (change instanceof Payment payment) {
+            rows.get(INDEXED, payment.from());
+            rows.get(INDEXED, payment.to());
+        } else if (change instanceof Update update) {
+            rows.get(PLAIN, update.id());
+        }
+    }
+
     @Override
     protected Answer apply(Change change, Tables tables, CommandContext<Change, Moved> context) {
         long now = System.nanoTime();
         longestPause.accumulate(now - lastApplyNanos);
         lastApplyNanos = now;
+        applied.incrementAndGet();
         if (change instanceof Transfer transfer) {
             return move(tables, PLAIN, transfer.from(), transfer.to(), transfer.amount());
         } else if (change instanceof Payment payment) {
@@ -142,6 +160,11 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
     @Override
     protected Answer answer(Get get, TableView view) {
         return view.get(PLAIN, get.id()).orElseThrow();
+    }
+
+    /** Returns how many commands this object has applied. */
+    long applied() {
+        return applied.get();
     }
 
     /** Returns the longest time between two commands since the last call. */

@@ -12,15 +12,20 @@ import io.consenso.lab.measure.CpuTime;
 import java.io.File;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Three processes of {@link ServiceNode}. The requests come from the threads of the leader. */
 final class ConsensoContender implements Contender {
+    private static final List<String> IDS = List.of("a", "b", "c");
+    private static final int REPLAYED_TRANSFERS = 100_000;
     private static final int QUIET_COMPILER_SECONDS = 10;
 
     private final Setup setup;
@@ -28,8 +33,9 @@ final class ConsensoContender implements Contender {
     private final Optional<String> otherBuild;
     private final Path directory;
     private final List<Process> nodes = new ArrayList<>();
+    private String peers = "";
 
-    /** @param otherBuild a class path that takes precedence over the classes of this build */
+    /** @param otherBuild a class path that takes precedence over the classes of this build, except those of this package */
     ConsensoContender(Setup setup, Protocol engine, Optional<String> otherBuild, Path directory) {
         this.setup = setup;
         this.engine = engine;
@@ -40,23 +46,44 @@ final class ConsensoContender implements Contender {
     @Override
     public void prepare(List<Mix> mixes) throws Exception {
         List<Integer> ports = Setup.freePorts();
-        String peers = "a=127.0.0.1:" + ports.get(0) + ",b=127.0.0.1:" + ports.get(1) + ",c=127.0.0.1:" + ports.get(2);
+        peers = "a=127.0.0.1:" + ports.get(0) + ",b=127.0.0.1:" + ports.get(1) + ",c=127.0.0.1:" + ports.get(2);
         Files.createDirectories(directory);
-        for (String id : List.of("a", "b", "c")) {
-            start(id, peers);
+        if (otherBuild.isPresent()) {
+            copyOwnClasses();
+        }
+        for (String id : IDS) {
+            nodes.add(start(id));
         }
         for (boolean isIndexed : mixes.stream().map(Mix::isPayments).distinct().toList()) {
             ask(leader(), "open " + isIndexed);
         }
-        warmUp(mixes);
+        warmUp(mixes.stream().filter(mix -> mix != Mix.SLOW_REPLAY_UNIFORM).toList());
     }
 
-    /** Runs the mixes in turn, a second each, until the compilers are quiet or the time is up. */
+    private Path ownClasses() {
+        return directory.resolve("classes");
+    }
+
+    /** Another build has its own version of this package, which may not know the mixes or the arguments of a node. */
+    private void copyOwnClasses() throws Exception {
+        String folder = getClass().getPackageName().replace('.', '/');
+        Path source = Path.of(
+                getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path target = Files.createDirectories(ownClasses().resolve(folder));
+        try (FileSystem jar = Files.isDirectory(source) ? null : FileSystems.newFileSystem(source);
+                Stream<Path> files = Files.list(jar == null ? source.resolve(folder) : jar.getPath(folder))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, target.resolve(String.valueOf(file.getFileName())));
+            }
+        }
+    }
+
+    /** Runs the mixes in turn, a second each, until the compilers are quiet or the time is up. A replay needs none. */
     private void warmUp(List<Mix> mixes) throws Exception {
         CpuTime cpu = cpuTime();
         var compilers = new CompilerCurve();
         int seconds = 0;
-        while (seconds < setup.warmUpSeconds() && !compilers.isQuietFor(QUIET_COMPILER_SECONDS)) {
+        while (!mixes.isEmpty() && seconds < setup.warmUpSeconds() && !compilers.isQuietFor(QUIET_COMPILER_SECONDS)) {
             request(mixes.get(seconds++ % mixes.size()), 1);
             compilers.add(cpu.used().compilerNanos());
         }
@@ -67,20 +94,24 @@ final class ConsensoContender implements Contender {
         return new CpuTime(nodes.stream().map(Process::toHandle).toList());
     }
 
-    private void start(String id, String peers) throws IOException {
+    private Process start(String id) throws IOException {
         List<String> arguments = List.of(
                 id,
                 peers,
                 directory.resolve(id).toString(),
                 engine.word(),
                 String.valueOf(setup.rows()),
-                String.valueOf(setup.threads()));
+                String.valueOf(setup.threads()),
+                String.valueOf(setup.parallelQueries()));
         List<String> command = new ArrayList<>(LocalProcess.java(ServiceNode.class, arguments));
         int classPath = command.indexOf("-cp") + 1;
-        otherBuild.ifPresent(first -> command.set(classPath, first + File.pathSeparator + command.get(classPath)));
-        nodes.add(new ProcessBuilder(command)
-                .redirectError(directory.resolve(id + ".log").toFile())
-                .start());
+        otherBuild.ifPresent(other -> command.set(
+                classPath, String.join(File.pathSeparator, ownClasses().toString(), other, command.get(classPath))));
+        return setup.disk()
+                .attach(new ProcessBuilder(command))
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve(id + ".log").toFile()))
+                .start();
     }
 
     /** Release 0.6 has no idempotency keys. */
@@ -92,6 +123,9 @@ final class ConsensoContender implements Contender {
     @Override
     public Turn run(Mix mix, double seconds) throws Exception {
         Setup.fillPageCache(directory, name -> name.endsWith(".sst"));
+        if (mix == Mix.SLOW_REPLAY_UNIFORM) {
+            return replay();
+        }
         double[] unused = request(mix == Mix.SNAPSHOT_ZIPFIAN ? Mix.TRANSFERS_ZIPFIAN : mix, 1);
         CpuTime cpu = cpuTime();
         double[] answer = request(mix, seconds);
@@ -105,9 +139,32 @@ final class ConsensoContender implements Contender {
                 mix.readPercent == 0 ? answer[3] / 1e6 : Double.NaN);
     }
 
+    /** Kills a follower, and measures its new JVM from the start of the node until it has applied the whole log. */
+    private Turn replay() throws Exception {
+        Process leader = leader();
+        int follower = (nodes.indexOf(leader) + 1) % nodes.size();
+        ask(nodes.get(follower), "await " + ask(leader, "applied"));
+        ask(nodes.get(follower), "snapshot");
+        ask(leader, "transfers " + REPLAYED_TRANSFERS);
+        String awaiting = "await " + ask(leader, "applied");
+        ask(nodes.get(follower), awaiting);
+        Setup.awaitQuietMachine();
+        nodes.get(follower).destroyForcibly().onExit().join();
+        double[] answer = numbers(setup.disk().during(true, () -> {
+            nodes.set(follower, start(IDS.get(follower)));
+            return ask(nodes.get(follower), awaiting);
+        }));
+        Printout.print("%s has replayed %.0f commands in %.1f s", directory.getFileName(), answer[0], answer[1] / 1e9);
+        return new Turn(answer[0] * 1e9 / answer[1], Double.NaN, Double.NaN, Double.NaN, Double.NaN);
+    }
+
     private double[] request(Mix mix, double seconds) throws Exception {
-        return Arrays.stream(
-                        ask(leader(), mix.word() + " " + (long) (seconds * 1e9)).split(" ", -1))
+        return numbers(setup.disk()
+                .during(mix.isSlow(), () -> ask(leader(), mix.word() + " " + (long) (seconds * 1e9))));
+    }
+
+    private static double[] numbers(String answer) {
+        return Arrays.stream(answer.split(" ", -1))
                 .mapToDouble(Double::parseDouble)
                 .toArray();
     }

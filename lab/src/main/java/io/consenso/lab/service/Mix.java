@@ -16,7 +16,15 @@ enum Mix {
     PAYMENTS_UNIFORM(0),
 
     /** Transfers, while the leader takes a snapshot. */
-    SNAPSHOT_ZIPFIAN(0);
+    SNAPSHOT_ZIPFIAN(0),
+
+    // These run on the SlowDisk.
+    SLOW_TRANSFERS_UNIFORM(0),
+    SLOW_PAYMENTS_UNIFORM(0),
+    SLOW_MOSTLY_READS_UNIFORM(95),
+
+    /** A follower is killed, and replays the transfers since its last snapshot. */
+    SLOW_REPLAY_UNIFORM(0);
 
     /** pgbench needs an exponent above 1. */
     static final double ZIPF_EXPONENT = 1.001;
@@ -41,6 +49,10 @@ enum Mix {
     }
 
     boolean isPayments() {
-        return this == PAYMENTS_ZIPFIAN || this == PAYMENTS_UNIFORM;
+        return name().contains("PAYMENTS");
+    }
+
+    boolean isSlow() {
+        return name().startsWith("SLOW");
     }
 }

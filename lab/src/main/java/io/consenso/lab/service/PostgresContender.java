@@ -27,7 +27,7 @@ final class PostgresContender implements Contender {
             listen_addresses = '127.0.0.1'
             unix_socket_directories = ''
             max_connections = 300
-            shared_buffers = 1GB
+            shared_buffers = BUFFERS
             checkpoint_timeout = 1h
             max_wal_size = 4GB
             """;
@@ -84,7 +84,10 @@ final class PostgresContender implements Contender {
             Files.setOwner(directory, users.lookupPrincipalByName("postgres"));
         }
         call("initdb", "-A", "trust", "-D", "0");
-        Files.writeString(directory.resolve("0/postgresql.conf"), SETTINGS, StandardOpenOption.APPEND);
+        Files.writeString(
+                directory.resolve("0/postgresql.conf"),
+                SETTINGS.replace("BUFFERS", setup.isLarge() ? "112MB" : "1GB"),
+                StandardOpenOption.APPEND);
         start(0);
         for (boolean isIndexed : mixes.stream().map(Mix::isPayments).distinct().toList()) {
             String table = TABLE.replace("NAME", isIndexed ? "indexed" : "plain");
@@ -124,7 +127,7 @@ final class PostgresContender implements Contender {
 
     @Override
     public boolean supports(Mix mix) {
-        return mix != Mix.SNAPSHOT_ZIPFIAN;
+        return mix != Mix.SNAPSHOT_ZIPFIAN && mix != Mix.SLOW_REPLAY_UNIFORM;
     }
 
     @Override
@@ -137,7 +140,7 @@ final class PostgresContender implements Contender {
         return new Turn(rate, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
     }
 
-    private double bench(Mix mix, int clients, int seconds) throws IOException {
+    private double bench(Mix mix, int clients, int seconds) throws Exception {
         String key = mix.isUniform()
                 ? "random(1, ROWS)"
                 : "1 + permute(random_zipfian(1, ROWS, " + Mix.ZIPF_EXPONENT + ") - 1, ROWS, 1)";
@@ -153,15 +156,18 @@ final class PostgresContender implements Contender {
                         \\endif""".replace("PERCENT", String.valueOf(mix.readPercent));
         String script = ("\\set a KEY\n" + request + "\n").replace("KEY", key);
         Files.writeString(directory.resolve("request"), script.replace("ROWS", String.valueOf(setup.rows())));
-        String output = call(
-                "pgbench",
-                "-n",
-                "-M",
-                "prepared",
-                "-c" + clients,
-                "-j" + Math.min(2, clients),
-                "-T" + seconds,
-                "-frequest");
+        String output = setup.disk()
+                .during(
+                        mix.isSlow(),
+                        () -> call(
+                                "pgbench",
+                                "-n",
+                                "-M",
+                                "prepared",
+                                "-c" + clients,
+                                "-j" + Math.min(2, clients),
+                                "-T" + seconds,
+                                "-frequest"));
         Matcher rate = RATE.matcher(output);
         if (!rate.find()) {
             throw new IOException("pgbench reports no rate: " + output);
@@ -188,7 +194,7 @@ final class PostgresContender implements Contender {
         builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
         builder.environment()
                 .putAll(Map.of("PGHOST", "127.0.0.1", "PGPORT", ports.get(0).toString(), "PGDATABASE", "postgres"));
-        Process process = builder.start();
+        Process process = setup.disk().attach(builder).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         if (process.onExit().join().exitValue() != 0) {
             throw new IOException(program + " has failed: " + output);

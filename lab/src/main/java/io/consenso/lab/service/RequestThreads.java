@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
@@ -41,13 +42,16 @@ final class RequestThreads {
         }
     }
 
-    /** Returns the latencies of the requests, in microseconds. */
-    Histogram run(Mix mix, long nanos) throws Exception {
+    /** Makes requests until the time or their number is up. Returns their latencies, in microseconds. */
+    Histogram run(Mix mix, long nanos, long requestsMax) throws Exception {
+        AtomicLong left = new AtomicLong(requestsMax);
         Recorder latencies = new Recorder(TimeUnit.MINUTES.toMicros(1), 2);
         long end = System.nanoTime() + nanos;
         Callable<Boolean> loop = () -> {
             SplittableRandom random = new SplittableRandom();
-            for (long began = System.nanoTime(); began - end < 0; began = System.nanoTime()) {
+            for (long began = System.nanoTime();
+                    began - end < 0 && left.decrementAndGet() >= 0;
+                    began = System.nanoTime()) {
                 request(mix, random).get();
                 latencies.recordValue((System.nanoTime() - began) / 1_000);
             }

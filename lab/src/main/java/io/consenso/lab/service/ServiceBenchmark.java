@@ -15,16 +15,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
@@ -42,17 +45,31 @@ public final class ServiceBenchmark implements Callable<Integer> {
                     + " The first is compared with the others. Default: ${DEFAULT-VALUE}.")
     private List<String> systems = List.of("consenso-raft", "postgres");
 
-    @Option(names = "--mixes", split = ",", description = "Default: ${DEFAULT-VALUE}.")
-    private List<String> mixWords = Stream.of(Mix.values()).map(Mix::word).toList();
+    @Option(
+            names = "--large",
+            description = "A state of eight times the cache: four million accounts, and 112 MiB for each system."
+                    + " The default mixes are then the slow ones without the replay, and transfers-uniform.")
+    private boolean isLarge;
+
+    @Option(
+            names = "--mixes",
+            split = ",",
+            completionCandidates = MixWords.class,
+            description = "Some of ${COMPLETION-CANDIDATES}. In the slow ones, each read that misses the cache takes"
+                    + " 1 ms. Default: all others.")
+    private List<String> mixWords = List.of();
 
     @Option(names = "--jars", split = ",", description = "NAME=PATH: the jar of the lab for consenso-raft@NAME.")
     private Map<String, String> jars = new HashMap<>();
 
     @Option(names = "--rows", description = "The number of accounts; a million by default.")
-    private int rows = 1_000_000;
+    private @Nullable Integer rows;
 
     @Option(names = "--threads", description = "The request threads; 64 by default.")
     private int threads = 64;
+
+    @Option(names = "--parallel-queries", description = "The parallelQueriesMax of Consenso; 8 by default.")
+    private int parallelQueries = 8;
 
     @Option(names = "--warm-up", description = "The most seconds of load before the first turn; 150 by default.")
     private int warmUpSeconds = 150;
@@ -62,6 +79,14 @@ public final class ServiceBenchmark implements Callable<Integer> {
 
     @Option(names = "--rounds", description = "How many turns each system has with each mix; 3 by default.")
     private int rounds = 3;
+
+    /** The names of the mixes, for the help. */
+    static final class MixWords implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Stream.of(Mix.values()).map(Mix::word).iterator();
+        }
+    }
 
     private record Cell(String system, Mix mix) {}
 
@@ -73,16 +98,19 @@ public final class ServiceBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (rows < 2 || threads < 1 || seconds < 1 || rounds < 1) {
+        int accounts = Objects.requireNonNullElse(rows, isLarge ? 4_000_000 : 1_000_000);
+        if (accounts < 2 || parallelQueries < 1 || threads < 1 || seconds < 1 || rounds < 1) {
             throw new IllegalArgumentException("the numbers must be positive, and there must be two rows");
         }
-        List<Mix> mixes = mixWords.stream().map(Mix::named).toList();
+        List<Mix> mixes = mixes();
         Path data = Files.createTempDirectory("consenso-service");
         // PostgreSQL may run as another user.
         boolean unused = data.toFile().setExecutable(true, false);
+        SlowDisk disk = mixes.stream().anyMatch(Mix::isSlow) ? SlowDisk.build(data) : SlowDisk.NONE;
+        Setup setup = new Setup(accounts, threads, warmUpSeconds, isLarge, parallelQueries, disk);
         Map<String, Contender> contenders = new LinkedHashMap<>();
         for (String system : systems) {
-            contenders.put(system, create(system, data.resolve(system)));
+            contenders.put(system, create(system, setup, data.resolve(system)));
         }
         Runnable stop = () -> contenders.values().forEach(Contender::close);
         Runtime.getRuntime().addShutdownHook(new Thread(stop));
@@ -102,8 +130,20 @@ public final class ServiceBenchmark implements Callable<Integer> {
         return 0;
     }
 
-    private Contender create(String system, Path directory) throws IOException {
-        Setup setup = new Setup(rows, threads, warmUpSeconds);
+    private List<Mix> mixes() {
+        if (!mixWords.isEmpty()) {
+            return mixWords.stream().map(Mix::named).toList();
+        }
+        return isLarge
+                ? List.of(
+                        Mix.SLOW_TRANSFERS_UNIFORM,
+                        Mix.SLOW_PAYMENTS_UNIFORM,
+                        Mix.SLOW_MOSTLY_READS_UNIFORM,
+                        Mix.TRANSFERS_UNIFORM)
+                : Stream.of(Mix.values()).filter(mix -> !mix.isSlow()).toList();
+    }
+
+    private Contender create(String system, Setup setup, Path directory) throws IOException {
         if (system.equals("postgres")) {
             return new PostgresContender(setup, directory);
         }

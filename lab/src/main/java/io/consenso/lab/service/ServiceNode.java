@@ -9,6 +9,7 @@ import io.consenso.Role;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.BufferedReader;
@@ -19,31 +20,36 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * A process with one replica of the {@link Accounts}, with default options, and its {@link RequestThreads}. It answers each
+ * A process with one replica of the {@link Accounts}, and its {@link RequestThreads}. It answers each
  * line of its input with one that begins with {@link #ANSWER}, and ends with the input. It uses only API that 0.6 has.
  */
 public final class ServiceNode {
     static final String ANSWER = "answer ";
     private static final int ROWS_PER_COMMAND = 2_000;
 
+    private final long beganNanos = System.nanoTime();
     private final Accounts accounts = new Accounts();
     private final Replica replica;
     private final RequestThreads threads;
     private final int rows;
 
-    private ServiceNode(String id, String peers, Path data, Protocol engine, int rows, int threadCount)
+    private ServiceNode(
+            String id, String peers, Path data, Protocol engine, int rows, int threadCount, int parallelQueries)
             throws Exception {
         this.rows = rows;
         replica = Node.start(NettyTransport.bind(PeerId.of(id), peers), RocksStorage.at(data))
                 .replica("accounts")
                 .engine(engine.engine(Protocol.ELECTION_TIMEOUT))
+                .options(ReplicaOptions.builder()
+                        .parallelQueriesMax(parallelQueries)
+                        .build())
                 .stateMachine(accounts)
                 .start();
         replica.typed(Accounts.SCHEMA).consume("notices", event -> {});
         threads = new RequestThreads(replica.typed(Accounts.SCHEMA), threadCount, rows);
     }
 
-    /** Takes the id, the peers, the data directory, the engine, and the numbers of rows and of threads. */
+    /** Takes the id, the peers, the data directory, the engine, and the numbers of rows, threads and parallel queries. */
     public static void main(String[] args) {
         int status = 0;
         try (var in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
@@ -53,7 +59,8 @@ public final class ServiceNode {
                     Path.of(args[2]),
                     Protocol.named(args[3]),
                     Integer.parseInt(args[4]),
-                    Integer.parseInt(args[5]));
+                    Integer.parseInt(args[5]),
+                    Integer.parseInt(args[6]));
             for (String line; (line = in.readLine()) != null; ) {
                 System.out.println(ANSWER + node.answer(line.split(" ", -1)));
             }
@@ -68,6 +75,12 @@ public final class ServiceNode {
         return switch (words[0]) {
             case "leads" -> String.valueOf(replica.status().role() == Role.LEADER);
             case "open" -> open(Boolean.parseBoolean(words[1]));
+            case "snapshot" -> String.valueOf(replica.checkpoint().get());
+            case "transfers" ->
+                String.valueOf(threads.run(Mix.TRANSFERS_UNIFORM, Long.MAX_VALUE / 2, Long.parseLong(words[1]))
+                        .getTotalCount());
+            case "applied" -> String.valueOf(replica.status().appliedIndex());
+            case "await" -> await(Long.parseLong(words[1]));
             default -> run(Mix.named(words[0]), Long.parseLong(words[1]));
         };
     }
@@ -81,6 +94,14 @@ public final class ServiceNode {
         return "opened";
     }
 
+    /** Waits until this entry is applied. Returns the number of commands and the nanoseconds since the node began to start. */
+    private String await(long index) throws InterruptedException {
+        while (replica.status().appliedIndex() < index) {
+            Thread.sleep(10);
+        }
+        return accounts.applied() + " " + (System.nanoTime() - beganNanos);
+    }
+
     /** Returns the number of requests, their nanoseconds, the p99 in microseconds, and the longest pause in nanoseconds. */
     private String run(Mix mix, long nanos) throws Exception {
         CompletableFuture<?> snapshot = CompletableFuture.completedFuture(true);
@@ -90,7 +111,7 @@ public final class ServiceNode {
         }
         accounts.takeLongestPauseNanos();
         long began = System.nanoTime();
-        Histogram latencies = threads.run(mix, nanos);
+        Histogram latencies = threads.run(mix, nanos, Long.MAX_VALUE);
         String result = latencies.getTotalCount() + " " + (System.nanoTime() - began) + " "
                 + latencies.getValueAtPercentile(99) + " " + accounts.takeLongestPauseNanos();
         snapshot.get();

@@ -18,8 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What all systems of a run share. */
-record Setup(int rows, int threads, int warmUpSeconds) {
+/**
+ * What all systems of a run share.
+ *
+ * @param isLarge whether PostgreSQL has only as much memory as Consenso has by default
+ * @param parallelQueries the {@code parallelQueriesMax} of Consenso
+ */
+record Setup(int rows, int threads, int warmUpSeconds, boolean isLarge, int parallelQueries, SlowDisk disk) {
     /** Returns three different ports of the loopback interface that are free now. */
     static List<Integer> freePorts() throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();

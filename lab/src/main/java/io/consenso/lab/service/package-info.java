@@ -18,6 +18,11 @@
  * call for each request over loopback. Each mix gets the number of connections that was fastest during the warm-up,
  * from all threads down to a sixteenth of them. Its tables fit into its buffers, while those of Consenso do not fit
  * into the default cache.
+ *
+ * <p>With {@code --large}, the accounts take eight times the 112 MiB that each system gets. In the slow mixes, each read
+ * of a table that misses this memory takes 1 ms longer; see {@link io.consenso.lab.service.SlowDisk}. That imitates network
+ * storage below a state that is far larger than the page cache. The replay starts a new JVM, which would be cold in the
+ * next turns, so run that mix alone.
  */
 @NullMarked
 package io.consenso.lab.service;
