@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.core.loop;
 
 import io.consenso.Bytes;
 import io.consenso.Version;
+import io.consenso.internal.race.Racy;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -20,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /** Provides the time, the seed, the seal and the lease stamp of new entries. Features set their sources. Loop lane only. */
 public final class EntryFields {
     private final RandomGenerator random;
+
+    @Racy("another thread reads it only as a hint for the health")
     private long lastMillis;
+
     private LongSupplier time;
     private Supplier<Bytes> seals = () -> Bytes.EMPTY;
     private Supplier<@Nullable LeaseStamp> leases = () -> null;

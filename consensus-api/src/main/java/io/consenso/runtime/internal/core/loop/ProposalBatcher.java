@@ -9,6 +9,7 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.Progress;
 import io.consenso.internal.flow.Capacity;
+import io.consenso.internal.race.Racy;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.EntryMaker;
@@ -88,6 +89,7 @@ public final class ProposalBatcher implements EntryAppender {
     /** Whether the next poll tells which of them the engine has refused. */
     private boolean isProposed;
 
+    @Racy("another thread reads it only as a hint for the health")
     private long memberBytes;
 
     /** Members and clients take turns at filling an entry first, so that neither displaces the other. */
