@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.races;
 
-/** What would be one thread in a real process: a lane, the transport or the application. */
+/** What would be one thread in a real process: a lane, the transport, the application or a poller. */
 final class Actor {
     static final String TRANSPORT = "transport";
     static final String APPLICATION = "application";
+
+    /** The start of the name of each actor of {@link Monitoring}. */
+    static final String POLLER = "the poller of ";
 
     final Memory memory;
     final String name;

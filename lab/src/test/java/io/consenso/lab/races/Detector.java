@@ -14,6 +14,7 @@ final class Detector {
     private final Map<String, Boolean> guards;
     private long usesOnLanes;
     private long usesOnTransport;
+    private long usesByPollers;
 
     /** The map learns for each lock and volatile field whether two actors have ever used it in the same object. */
     Detector(Map<String, Boolean> guards) {
@@ -28,7 +29,13 @@ final class Detector {
         switch (actor.name) {
             case Actor.TRANSPORT -> usesOnTransport++;
             case Actor.APPLICATION -> {}
-            default -> usesOnLanes++;
+            default -> {
+                if (actor.name.startsWith(Actor.POLLER)) {
+                    usesByPollers++;
+                } else {
+                    usesOnLanes++;
+                }
+            }
         }
         variable.check(actor, site, this::onRace);
     }
@@ -47,9 +54,9 @@ final class Detector {
 
     /** Returns one race for each pair of places. Throws {@link IllegalStateException} if the run could not show any. */
     List<Race> races() {
-        if (usesOnLanes == 0 || usesOnTransport == 0) {
-            throw new IllegalStateException("the check is blind: it saw " + usesOnLanes
-                    + " uses of fields on lanes, and " + usesOnTransport + " by the transport");
+        if (usesOnLanes == 0 || usesOnTransport == 0 || usesByPollers == 0) {
+            throw new IllegalStateException("the check is blind: it saw " + usesOnLanes + " uses of fields on lanes, "
+                    + usesOnTransport + " by the transport, and " + usesByPollers + " by pollers");
         }
         return List.copyOf(races.values());
     }

@@ -4,6 +4,7 @@ package io.consenso.lab.races;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -49,13 +50,22 @@ public final class Hooks {
         Actor outer = CURRENT.get();
         Actor actor = process == null ? null : actorOf(detector.memoryOf(process), lane, body, outer);
         return () -> {
-            CURRENT.set(actor);
-            try {
-                body.run();
-            } finally {
-                CURRENT.set(outer);
+            // A nested task runs on the thread of its caller, so a poller would enter the locks that the caller holds.
+            if (actor != null && outer == null) {
+                actor.memory.monitoring.beforeTask(Hooks::runAs);
             }
+            runAs(actor, body);
         };
+    }
+
+    private static void runAs(@Nullable Actor actor, Runnable body) {
+        Actor outer = CURRENT.get();
+        CURRENT.set(actor);
+        try {
+            body.run();
+        } finally {
+            CURRENT.set(outer);
+        }
     }
 
     private static Actor actorOf(Memory memory, @Nullable Object lane, Runnable body, @Nullable Actor outer) {
@@ -83,6 +93,16 @@ public final class Hooks {
             }
             task.run();
         };
+    }
+
+    /** A replica has started. These readings are polled until its process ends, also after the replica is closed. */
+    public static void started(Map<String, Runnable> readings) {
+        Actor starter = CURRENT.get();
+        if (starter == null) {
+            throw new IllegalStateException(
+                    "a replica has started outside of a simulated process, so nothing polls it");
+        }
+        starter.memory.monitoring.add(starter, readings);
     }
 
     /** A receiver has subscribed. The transport sees all that happened before. */

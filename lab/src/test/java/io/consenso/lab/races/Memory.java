@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The actors and the variables of one simulated process. */
 final class Memory {
+    final Monitoring monitoring = new Monitoring();
+
     private final IdentityHashMap<Object, Actor> actors = new IdentityHashMap<>();
 
     /** The first variable of each object. The others follow through {@link Variable#next}. */

@@ -5,6 +5,7 @@ package io.consenso.lab.races;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.internal.metrics.Metric;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,23 @@ class RaceCheckTest {
                 .contains("lab/check races " + String.join(" ", SHORT_RUN) + " --without-locks=" + name);
     }
 
+    /** One lane records the latencies, and only monitoring reads them. So each race must have a poller on one side. */
+    @Test
+    void aRaceWithMonitoringFails() {
+        assertThat(check("--without-locks=SampledLatency")).as(this::printed).isOne();
+        assertThat(printed().lines().filter(line -> line.startsWith("FAIL")))
+                .allMatch(line -> line.contains("by the poller of "))
+                .anyMatch(line -> line.contains("SampledLatency.count ") && line.contains("poller of command count"));
+    }
+
+    @Test
+    void aRaceWithTheReadingOfAMetricFails() {
+        assertThat(execute("--trial=standby", "--engine=raft", "--without-locks=LearnerLags"))
+                .as(this::printed)
+                .isOne();
+        assertThat(printed()).contains("by the poller of " + Metric.STANDBY_LAG_ENTRIES.meter());
+    }
+
     @Test
     void aRunWithoutLanesFails() {
         assertThatThrownBy(new Detector(new HashMap<>())::races).hasMessageContaining("the check is blind");
@@ -61,6 +79,10 @@ class RaceCheckTest {
     private int check(String option) {
         String[] options = Arrays.copyOf(SHORT_RUN, SHORT_RUN.length + 1);
         options[SHORT_RUN.length] = option;
+        return execute(options);
+    }
+
+    private int execute(String... options) {
         return RaceCheck.execute(new PrintStream(output, true, StandardCharsets.UTF_8), options);
     }
 

@@ -11,15 +11,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.InsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
- * Loads its own copy of each class of the project, and inserts the probes. Only this package is shared with the parent.
+ * Loads its own copy of each class of the project, and inserts the probes. Only this package is shared with the parent,
+ * except for {@link Readings}.
  */
 final class WatchingLoader extends ClassLoader {
+    private static final String REPLICA = "io/consenso/runtime/Replica";
+
     private final DeclaredFields fields = new DeclaredFields(this::classFile);
     private final Optional<String> unlocked;
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -45,7 +50,8 @@ final class WatchingLoader extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith("io.consenso.") || name.startsWith(getClass().getPackageName() + ".")) {
+        boolean isShared = name.startsWith(getClass().getPackageName() + ".") && !name.equals(Readings.class.getName());
+        if (!name.startsWith("io.consenso.") || isShared) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
@@ -78,6 +84,9 @@ final class WatchingLoader extends ClassLoader {
                     removeLocks(method);
                 }
                 new LibraryProbes(type, method, fields).insert();
+                if (type.name.equals(REPLICA) && method.name.equals("<init>")) {
+                    registerReadings(method);
+                }
             }
         } else if (!SimulatorProbes.insertInto(type)) {
             return original;
@@ -85,6 +94,16 @@ final class WatchingLoader extends ClassLoader {
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         type.accept(writer);
         return writer.toByteArray();
+    }
+
+    private static void registerReadings(MethodNode constructor) {
+        String readings = Type.getInternalName(Readings.class);
+        for (AbstractInsnNode each : constructor.instructions.toArray()) {
+            if (each.getOpcode() == Opcodes.RETURN) {
+                var call = new MethodInsnNode(Opcodes.INVOKESTATIC, readings, "register", "(L" + REPLICA + ";)V");
+                constructor.instructions.insertBefore(each, Code.list(Code.load(0), call));
+            }
+        }
     }
 
     private void removeLocks(MethodNode method) {
