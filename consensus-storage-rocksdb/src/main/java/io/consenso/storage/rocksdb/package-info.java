@@ -27,7 +27,7 @@
  * <p>The states in RocksDB share {@code stateMemoryBytes}. Their memtables take up to three eighths of it, and half as
  * much again while they are flushed; the cache has the rest. One state has at most 32 MiB of memtables. With many
  * threads, the allocator of glibc can keep about as much again as free memory. Beside its tables, each state has about
- * seven open files.
+ * seven open files. Prefetched rows take up to 4 MiB of the heap for the whole node.
  */
 @NullMarked
 package io.consenso.storage.rocksdb;

@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /**
  * Decides from the waits for the disk whether prefetching pays. It costs CPU time, because each command is decoded twice and
- * each row is looked up twice. So it begins only when the apply lane waits for a fifth of the time. From then on, the waits of
+ * each read needs another thread. So it begins only when the apply lane waits for a fifth of the time. From then on, the waits of
  * the prefetch lanes count too, because the apply lane would have to make those reads. Apply lane only, unless a method says
  * otherwise.
  */

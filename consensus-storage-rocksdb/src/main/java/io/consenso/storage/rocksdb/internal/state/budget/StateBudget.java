@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>The threads for flushes and compactions are those of RocksDB's default environment, which the whole process shares.
  */
-public record StateBudget(SharedMemory memory, SharedFiles files, Optional<SharedSpace> space) {
+public record StateBudget(SharedMemory memory, SharedFiles files, Optional<SharedSpace> space, FetchedRows fetched) {
     private static final Map<Path, StateBudget> OF_STORAGE = new ConcurrentHashMap<>();
     private static final StateBudget OF_OTHERS = of(RocksOptions.defaults(), Optional.empty());
 
@@ -26,7 +26,8 @@ public record StateBudget(SharedMemory memory, SharedFiles files, Optional<Share
         return new StateBudget(
                 new SharedMemory(bytes, bytes / 7 * 2),
                 new SharedFiles(options.stateFilesMax(), OpenFiles.limit()),
-                space);
+                space,
+                new FetchedRows());
     }
 
     /** Gives the states below this directory a budget, until the result is closed. */

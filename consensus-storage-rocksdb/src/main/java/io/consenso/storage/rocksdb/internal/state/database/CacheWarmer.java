@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
+import io.consenso.storage.rocksdb.internal.state.budget.FetchedRows;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads the latest rows of a {@link StateDatabase} on any thread, to bring their blocks into the cache. The results lack the
- * writes that still wait in the heap, so they may serve only to choose further reads.
+ * Reads the latest rows of a {@link StateDatabase} on any thread, to bring their blocks into the cache, and small
+ * rows into the {@link FetchedRows}. The results that it returns may be outdated at once, and lack the writes that still wait in
+ * the heap. So they may serve only to choose further reads.
  *
  * <p>A read finds nothing if the database is closed, the family is gone or RocksDB fails. A command that needs a damaged block
  * meets the error itself.
@@ -44,8 +46,22 @@ public final class CacheWarmer {
     }
 
     public byte @Nullable [] get(String family, byte[] key) {
-        return read(family, handle -> Optional.ofNullable(db.get(handle, latest, key)), Optional.<byte[]>empty())
+        return read(family, handle -> fetch(handle, key), Optional.<byte[]>empty())
                 .orElse(null);
+    }
+
+    private Optional<byte[]> fetch(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
+        // Before the read, so that a write during the read makes the row invalid.
+        long sequence = db.getLatestSequenceNumber();
+        byte[] value = db.get(family, latest, key);
+        options.fetched().put(family, key, value, sequence);
+        return Optional.ofNullable(value);
+    }
+
+    /** Returns what {@link #get} has found for a key, unless anything was written since. Only for the thread that writes. */
+    FetchedRows.@Nullable Fetched takeCurrent(ColumnFamilyHandle family, byte[] key) {
+        FetchedRows.Fetched row = options.fetched().take(family, key);
+        return row != null && row.sequence == db.getLatestSequenceNumber() ? row : null;
     }
 
     /** Returns the first rows of a range; at most 128, and fewer if they are large or lie behind many deleted ones. */

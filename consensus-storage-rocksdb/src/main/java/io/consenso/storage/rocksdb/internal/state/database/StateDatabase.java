@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.internal.state.database;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
+import io.consenso.storage.rocksdb.internal.state.budget.FetchedRows;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
@@ -227,10 +228,17 @@ public final class StateDatabase {
                         return Optional.<byte[]>empty();
                     }
                     return snapshot == null
-                            ? waits.measure(() -> Optional.ofNullable(db.get(handle, latest, key)))
+                            ? getLatest(handle, key)
                             : Optional.ofNullable(db.get(handle, snapshot, key));
                 })
                 .orElse(null);
+    }
+
+    private Optional<byte[]> getLatest(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
+        FetchedRows.Fetched row = warmer.takeCurrent(family, key);
+        return row != null
+                ? Optional.ofNullable(row.value)
+                : waits.measure(() -> Optional.ofNullable(db.get(family, latest, key)));
     }
 
     /** Returns whether the options of the table allow this {@link #read}. */

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -21,8 +20,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
 import org.rocksdb.ReadOptions;
 
 @Tag("process")
@@ -30,34 +27,6 @@ class RangeCompactionsTest {
     private static final int MIB = 1 << 20;
     private static final String A = "a";
     private static final String B = "b";
-
-    private static final class Untuned implements Tuning {
-        @Override
-        public String owner() {
-            return "test";
-        }
-
-        @Override
-        public Set<String> tables() {
-            return Set.of(A, B);
-        }
-
-        @Override
-        public OptionalLong ownMemoryBytes() {
-            return OptionalLong.empty();
-        }
-
-        @Override
-        public int directoriesFrom() {
-            return 1;
-        }
-
-        @Override
-        public void tuneDatabase(DBOptions options) {}
-
-        @Override
-        public void tuneTable(String table, ColumnFamilyOptions options) {}
-    }
 
     private static List<Row> twoMebibytes() {
         var random = new SplittableRandom(1);
@@ -79,7 +48,7 @@ class RangeCompactionsTest {
     @Test
     void smallFilesAreMergedWithoutRewritingALargerNeighbour(@TempDir Path directory) throws IOException {
         Path live = directory.resolve("live");
-        StateDatabase database = StateDatabase.open(live, new Untuned());
+        StateDatabase database = StateDatabase.open(live, new Untuned(Set.of(A, B)));
         try {
             database.write(A, twoMebibytes());
             database.capture(directory.resolve("first"), false);
@@ -104,7 +73,7 @@ class RangeCompactionsTest {
 
     @Test
     void aDroppedTableDoesNotEndTheCompactionsOfOthers(@TempDir Path directory) throws IOException {
-        StateDatabase database = StateDatabase.open(directory.resolve("live"), new Untuned());
+        StateDatabase database = StateDatabase.open(directory.resolve("live"), new Untuned(Set.of(A, B)));
         try {
             database.write(A, twoMebibytes());
             database.write(B, twoMebibytes());

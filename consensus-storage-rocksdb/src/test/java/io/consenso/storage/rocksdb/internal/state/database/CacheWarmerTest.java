@@ -1,0 +1,155 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Tests that a prefetched row reaches its command without a second search, and never after a change. */
+class CacheWarmerTest {
+    private static final String TABLE = "table";
+    private static final byte[] KEY = {7};
+
+    @TempDir
+    Path directory;
+
+    private StateDatabase database;
+
+    @BeforeEach
+    void open() throws IOException {
+        database = StateDatabase.open(directory.resolve("live"), new Untuned(Set.of(TABLE, "other")));
+        put(database, TABLE, 1);
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    private static void put(StateDatabase target, String family, int value) {
+        target.write(family, List.of(new Row(KEY, new byte[] {(byte) value})));
+    }
+
+    private byte[] get() {
+        return database.get(null, TABLE, KEY);
+    }
+
+    private void prefetch() {
+        database.warmer().get(TABLE, KEY);
+    }
+
+    @Test
+    void aCommandGetsItsOwnCopyWithoutASearch() throws RocksDBException {
+        database.warmer().get(TABLE, KEY)[0] = 99;
+
+        // The counters belong to the thread, so any database shows them.
+        try (RocksDB any = RocksDB.open(directory.resolve("any").toString())) {
+            long searches = any.getPerfContext().getFromMemtableCount();
+            assertThat(get()).containsExactly(1);
+            assertThat(any.getPerfContext().getFromMemtableCount()).isEqualTo(searches);
+            assertThat(get()).containsExactly(1);
+            assertThat(any.getPerfContext().getFromMemtableCount()).isEqualTo(searches + 1);
+        }
+    }
+
+    @Test
+    void aPutADeletionAndAnInsertOutdateARow() {
+        prefetch();
+        put(database, TABLE, 2);
+        assertThat(get()).containsExactly(2);
+
+        prefetch();
+        database.write(TABLE, List.of(new Row(KEY, null)));
+        assertThat(get()).isNull();
+
+        prefetch();
+        put(database, TABLE, 3);
+        assertThat(get()).containsExactly(3);
+    }
+
+    @Test
+    void aDeletedRangeOutdatesARow() {
+        database.write(
+                TABLE,
+                IntStream.range(0, 100)
+                        .mapToObj(key -> new Row(new byte[] {(byte) key}, KEY))
+                        .toList());
+        prefetch();
+
+        database.deleteRange(TABLE, KeyRange.ALL);
+
+        assertThat(get()).isNull();
+    }
+
+    @Test
+    void aMigrationOutdatesARow() {
+        put(database, ColumnFamilies.shadowOf(TABLE), 2);
+        prefetch();
+
+        database.replaceTables(List.of(TABLE), List.of());
+
+        assertThat(get()).containsExactly(2);
+    }
+
+    @Test
+    void noViewNoOtherTableAndNoOtherDatabaseGetsARow() throws IOException {
+        ReadOptions view = database.takeSnapshot();
+        put(database, TABLE, 2);
+        StateDatabase other = StateDatabase.open(directory.resolve("other"), new Untuned(Set.of(TABLE, "other")));
+        try {
+            // Both databases then have the same sequence number.
+            put(other, TABLE, 3);
+            put(other, TABLE, 4);
+            prefetch();
+
+            assertThat(database.get(view, TABLE, KEY)).containsExactly(1);
+            assertThat(database.get(null, "other", KEY)).isNull();
+            assertThat(other.get(null, TABLE, KEY)).containsExactly(4);
+        } finally {
+            other.close();
+        }
+    }
+
+    @Tag("process")
+    @Test
+    void aReadThatOverlapsAWriteIsNotUsed() throws InterruptedException {
+        var reader = new Thread(() -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                prefetch();
+            }
+        });
+        reader.start();
+        try {
+            for (int value = 0; value < 200_000; value++) {
+                put(database, TABLE, value);
+                assertThat(get()[0]).isEqualTo((byte) value);
+            }
+        } finally {
+            reader.interrupt();
+            reader.join();
+        }
+    }
+
+    @Test
+    void aClosedDatabaseHasNoRows() {
+        database.close();
+
+        assertThat(database.warmer().get(TABLE, KEY)).isNull();
+        assertThat(database.warmer().scan(TABLE, KeyRange.ALL, 1)).isEmpty();
+    }
+}

@@ -1,0 +1,32 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.database;
+
+import java.util.OptionalLong;
+import java.util.Set;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+
+/** Declares tables with the default options. */
+record Untuned(Set<String> tables) implements Tuning {
+    @Override
+    public String owner() {
+        return "test";
+    }
+
+    @Override
+    public OptionalLong ownMemoryBytes() {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    public int directoriesFrom() {
+        return 1;
+    }
+
+    @Override
+    public void tuneDatabase(DBOptions options) {}
+
+    @Override
+    public void tuneTable(String table, ColumnFamilyOptions options) {}
+}
