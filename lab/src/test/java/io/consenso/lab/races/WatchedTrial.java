@@ -28,6 +28,12 @@ enum WatchedTrial {
             call(classes, RUNTIME_TESTS + "archivetrial.ArchiveTrial", "run", protocol(classes, engine), seed);
         }
     },
+    PREFETCH {
+        @Override
+        void run(ClassLoader classes, Protocol engine, long seed) throws ReflectiveOperationException {
+            call(classes, RUNTIME_TESTS + "prefetch.PrefetchTrial", "run", protocol(classes, engine), seed);
+        }
+    },
     STANDBY {
         @Override
         void run(ClassLoader classes, Protocol engine, long seed) throws ReflectiveOperationException {

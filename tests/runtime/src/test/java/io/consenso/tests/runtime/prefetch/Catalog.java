@@ -67,7 +67,7 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
             case "range" ->
                 rows.scan(
                         ARTICLES.all().from(id).until(id + 2), 10, article -> rows.get(ARTICLES, successorOf(article)));
-            case "remind", "lease", "cancel" -> rows.timer(code(id));
+            case "remind", "soon", "lease", "cancel" -> rows.timer(code(id));
             default -> {}
         }
     }
@@ -97,6 +97,7 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
                 tables.put(ARTICLES, id, (id ^ 512) + " " + context.random().nextLong() + "x".repeat(4_096));
             case "remind" ->
                 context.schedule(code(id), context.timeMillis() / 60_000 * 60_000 + 120_000, "follow " + id);
+            case "soon" -> context.schedule(code(id), context.timeMillis() + 300, "follow " + id);
             case "lease" -> context.scheduleLease(code(id), 120_000, "follow " + id);
             case "cancel" -> {
                 return String.valueOf(context.cancel(code(id)));
