@@ -48,7 +48,7 @@ public final class ServiceBenchmark implements Callable<Integer> {
     @Option(
             names = "--large",
             description = "A state of eight times the cache: four million accounts, and 112 MiB for each system."
-                    + " The default mixes are then the slow ones without the replay, and transfers-uniform.")
+                    + " The default mixes are then the slow ones without the replay.")
     private boolean isLarge;
 
     @Option(
@@ -135,11 +135,7 @@ public final class ServiceBenchmark implements Callable<Integer> {
             return mixWords.stream().map(Mix::named).toList();
         }
         return isLarge
-                ? List.of(
-                        Mix.SLOW_TRANSFERS_UNIFORM,
-                        Mix.SLOW_PAYMENTS_UNIFORM,
-                        Mix.SLOW_MOSTLY_READS_UNIFORM,
-                        Mix.TRANSFERS_UNIFORM)
+                ? List.of(Mix.SLOW_TRANSFERS_UNIFORM, Mix.SLOW_PAYMENTS_UNIFORM, Mix.SLOW_MOSTLY_READS_UNIFORM)
                 : Stream.of(Mix.values()).filter(mix -> !mix.isSlow()).toList();
     }
 

@@ -22,7 +22,8 @@
  * <p>With {@code --large}, the accounts take eight times the 112 MiB that each system gets. In the slow mixes, each read
  * of a table that misses this memory takes 1 ms longer; see {@link io.consenso.lab.service.SlowDisk}. That imitates network
  * storage below a state that is far larger than the page cache. The replay starts a new JVM, which would be cold in the
- * next turns, so run that mix alone.
+ * next turns, so run that mix alone. A read costs more while RocksDB has many files in level 0, which depends on how much a system
+ * has written. So do not mix slow and other mixes if you compare builds whose speeds differ in the slow ones.
  */
 @NullMarked
 package io.consenso.lab.service;

@@ -127,7 +127,7 @@ public final class Prefetch implements StatePart {
                 : Optional.of("commands wait for reads from the disk most of the time: name their rows in"
                         + " RocksStateMachine.prefetch"
                         + (commands == null ? " and return their codec from admissionCodec()" : "")
-                        + ", or raise stateMemoryBytes");
+                        + ", or raise stateMemoryBytes (or memoryBytes(), if the state machine overrides it)");
     }
 
     @Override
