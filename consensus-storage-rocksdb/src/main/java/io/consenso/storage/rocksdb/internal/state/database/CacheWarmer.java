@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.internal.state.database;
 
 import io.consenso.storage.rocksdb.internal.state.budget.FetchedRows;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +23,13 @@ import org.rocksdb.RocksDBException;
  * meets the error itself.
  */
 public final class CacheWarmer {
-    /** The cache holds a block of 4 KiB for each read. So the reads that are ahead take at most an eighth of the memory. */
+    /** A read usually loads a block of 4 KiB. With 32 KiB for each, the reads that are ahead take an eighth of the memory. */
     private static final long MEMORY_BYTES_PER_READ = 32 << 10;
+
+    /** Larger values stay out of the heap, because many threads read at once. */
+    private static final int VALUE_BYTES_MAX = 256 << 10;
+
+    private static final int USUAL_VALUE_BYTES = 1 << 10;
 
     private final RocksDB db;
     private final NativeSettings options;
@@ -45,6 +51,7 @@ public final class CacheWarmer {
         waits = new DiskWaits(db);
     }
 
+    /** Returns the value of a key, or null if it has none or a very large one. */
     public byte @Nullable [] get(String family, byte[] key) {
         return read(family, handle -> fetch(handle, key), Optional.<byte[]>empty())
                 .orElse(null);
@@ -53,7 +60,15 @@ public final class CacheWarmer {
     private Optional<byte[]> fetch(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
         // Before the read, so that a write during the read makes the row invalid.
         long sequence = db.getLatestSequenceNumber();
-        byte[] value = db.get(family, latest, key);
+        byte[] value = new byte[USUAL_VALUE_BYTES];
+        int length = db.get(family, latest, key, value);
+        if (length > VALUE_BYTES_MAX) {
+            return Optional.empty();
+        } else if (length > value.length) {
+            value = db.get(family, latest, key);
+        } else {
+            value = length == RocksDB.NOT_FOUND ? null : Arrays.copyOf(value, length);
+        }
         options.fetched().put(family, key, value, sequence);
         return Optional.ofNullable(value);
     }

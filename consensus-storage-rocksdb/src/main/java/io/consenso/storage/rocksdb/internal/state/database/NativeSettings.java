@@ -181,6 +181,8 @@ final class NativeSettings implements AutoCloseable {
                 .setParanoidChecks(true)
                 // An atomic flush can return before all memtables are written, so a capture would lack rows.
                 .setAtomicFlush(false)
+                // It would raise the sequence number before a row can be read, so a prefetch could keep a stale one.
+                .setUnorderedWrite(false)
                 .setAvoidFlushDuringShutdown(true);
     }
 

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -65,6 +67,15 @@ class CacheWarmerTest {
             assertThat(get()).containsExactly(1);
             assertThat(any.getPerfContext().getFromMemtableCount()).isEqualTo(searches + 1);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1 << 10, 1 + (1 << 10), 256 << 10, 1 + (256 << 10)})
+    void onlyTheCommandGetsAVeryLargeValue(int length) {
+        database.write(TABLE, List.of(new Row(KEY, new byte[length])));
+
+        assertThat(database.warmer().get(TABLE, KEY)).isEqualTo(length > 256 << 10 ? null : new byte[length]);
+        assertThat(get()).hasSize(length);
     }
 
     @Test
@@ -125,9 +136,15 @@ class CacheWarmerTest {
         }
     }
 
+    /** With unordered writes, RocksDB would raise its sequence number before a row can be read. */
     @Tag("process")
-    @Test
-    void aReadThatOverlapsAWriteIsNotUsed() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadThatOverlapsAWriteIsNotUsed(boolean asksForUnorderedWrites) throws IOException, InterruptedException {
+        database.close();
+        database = StateDatabase.open(
+                directory.resolve("tuned"),
+                new Untuned(Set.of(TABLE), options -> options.setUnorderedWrite(asksForUnorderedWrites)));
         var reader = new Thread(() -> {
             while (!Thread.currentThread().isInterrupted()) {
                 prefetch();

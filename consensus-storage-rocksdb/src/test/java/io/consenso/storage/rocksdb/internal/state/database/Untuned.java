@@ -4,11 +4,16 @@ package io.consenso.storage.rocksdb.internal.state.database;
 
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 
-/** Declares tables with the default options. */
-record Untuned(Set<String> tables) implements Tuning {
+/** Declares tables with the default options. Only those of the database can be changed. */
+record Untuned(Set<String> tables, Consumer<DBOptions> ofDatabase) implements Tuning {
+    Untuned(Set<String> tables) {
+        this(tables, options -> {});
+    }
+
     @Override
     public String owner() {
         return "test";
@@ -25,7 +30,9 @@ record Untuned(Set<String> tables) implements Tuning {
     }
 
     @Override
-    public void tuneDatabase(DBOptions options) {}
+    public void tuneDatabase(DBOptions options) {
+        ofDatabase.accept(options);
+    }
 
     @Override
     public void tuneTable(String table, ColumnFamilyOptions options) {}
