@@ -15,7 +15,7 @@ public interface RowPrefetch {
     /** Reads the idempotency key of a decoded command, and the rows that the application names for it. */
     void command(Object command, Executor reads);
 
-    /** Reads the row with the name of a timer, and the rows that the application names for its command. */
+    /** Reads the row that finds a timer by its name, and the rows that the application names for its command. */
     void timer(String name, Bytes command, Executor reads);
 
     /** Reads some rows of timers, from this key on. */

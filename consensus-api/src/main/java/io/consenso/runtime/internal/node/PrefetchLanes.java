@@ -4,23 +4,31 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.spi.Host;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The lanes on which all groups of a node read rows ahead of their commands. They exist only while a group has {@linkplain
- * #join joined}. Nothing waits for a task, so a task that hangs only keeps its lane. Thread-safe.
+ * Queue#join joined}. The groups take turns. A task runs code of the application and may hang, so no group gets all lanes.
+ * Thread-safe.
  */
 public final class PrefetchLanes {
     private static final int LANES_MAX = 64;
+    private static final int LANES_OF_GROUP_MAX = 48;
+
+    // The groups divide the first number of waiting tasks among them, but each may have the second.
     private static final int TASKS_MAX = 16_384;
+    private static final int TASKS_OF_GROUP_MIN = 256;
 
     private final Host host;
 
     // Guarded by this.
-    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(0);
     private final ArrayDeque<Host.Lane> idle = new ArrayDeque<>(0);
     private int lanes;
+
+    /** The queues that have tasks and may use another lane, in the order of their turns. */
+    private final LinkedHashSet<Queue> ready = new LinkedHashSet<>();
 
     /** Whether a lane was woken that has not taken a task yet. It wakes the next one if there are more. */
     private boolean isStarting;
@@ -32,43 +40,71 @@ public final class PrefetchLanes {
         this.host = host;
     }
 
-    /** Counts a group that begins to prefetch. It must call {@link #leave} later. */
-    public synchronized void join() {
-        groups++;
-    }
+    /** The tasks of one group. Its fields are guarded by the {@link PrefetchLanes}. */
+    public final class Queue {
+        private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(0);
+        private int running;
+        private boolean hasJoined;
 
-    /** Counts a group that stops. After the last one, drops the waiting tasks and ends the lanes. */
-    public void leave() {
-        List<Host.Lane> unused;
-        synchronized (this) {
-            if (--groups > 0) {
-                return;
+        private Queue() {}
+
+        /** Counts the group as one that prefetches. It must call {@link #leave} later. */
+        public void join() {
+            synchronized (PrefetchLanes.this) {
+                hasJoined = true;
+                groups++;
             }
-            tasks.clear();
-            unused = List.copyOf(idle);
-            lanes -= idle.size();
-            idle.clear();
         }
-        unused.forEach(Host.Lane::close);
-    }
 
-    /** Returns how many groups prefetch now. */
-    public int groups() {
-        return groups;
-    }
+        /** Drops the waiting tasks. After the last group, ends the lanes. */
+        public void leave() {
+            List<Host.Lane> unused;
+            synchronized (PrefetchLanes.this) {
+                hasJoined = false;
+                tasks.clear();
+                ready.remove(this);
+                if (--groups > 0) {
+                    return;
+                }
+                unused = List.copyOf(idle);
+                lanes -= idle.size();
+                idle.clear();
+            }
+            unused.forEach(Host.Lane::close);
+        }
 
-    /** Runs a task that does not throw, or drops it if too many wait. */
-    public void offer(Runnable task) {
-        synchronized (this) {
-            if (groups > 0 && tasks.size() < TASKS_MAX) {
+        /** Returns how many groups of the node prefetch now. */
+        public int groups() {
+            return groups;
+        }
+
+        /** Runs a task that does not throw. Returns false and drops it if too many wait. */
+        public boolean offer(Runnable task) {
+            synchronized (PrefetchLanes.this) {
+                if (!hasJoined || tasks.size() >= Math.max(TASKS_OF_GROUP_MIN, TASKS_MAX / groups)) {
+                    return false;
+                }
                 tasks.add(task);
+                awaitTurn();
+                wakeLane();
+                return true;
             }
         }
-        wakeLane();
+
+        private void awaitTurn() {
+            if (!tasks.isEmpty() && running < LANES_OF_GROUP_MAX) {
+                ready.add(this);
+            }
+        }
     }
 
-    private synchronized void wakeLane() {
-        if (isStarting || tasks.isEmpty()) {
+    /** Returns the queue for a new group. */
+    public Queue newQueue() {
+        return new Queue();
+    }
+
+    private void wakeLane() {
+        if (isStarting || ready.isEmpty()) {
             return;
         }
         try {
@@ -88,21 +124,34 @@ public final class PrefetchLanes {
     }
 
     private void work(Host.Lane lane) {
-        synchronized (this) {
-            isStarting = false;
-        }
-        for (Runnable task = next(lane); task != null; task = next(lane)) {
-            task.run();
+        for (Turn turn = next(lane, null); turn != null; turn = next(lane, turn.queue())) {
+            turn.task().run();
         }
     }
 
-    /** Returns the next task. If there is none, the lane becomes idle, or ends if no group is left. */
-    private @Nullable Runnable next(Host.Lane lane) {
+    private record Turn(Queue queue, Runnable task) {}
+
+    /**
+     * Returns the next task. If there is none, the lane becomes idle, or ends if no group is left.
+     *
+     * @param served the queue whose task the lane has just run, or null if it was just woken
+     */
+    private @Nullable Turn next(Host.Lane lane, @Nullable Queue served) {
         synchronized (this) {
-            Runnable task = tasks.poll();
-            if (task != null) {
+            if (served == null) {
+                isStarting = false;
+            } else {
+                served.running--;
+                served.awaitTurn();
+            }
+            if (!ready.isEmpty()) {
+                Queue queue = ready.iterator().next();
+                var turn = new Turn(queue, queue.tasks.removeFirst());
+                ready.remove(queue);
+                queue.running++;
+                queue.awaitTurn();
                 wakeLane();
-                return task;
+                return turn;
             } else if (groups > 0) {
                 idle.push(lane);
                 return null;

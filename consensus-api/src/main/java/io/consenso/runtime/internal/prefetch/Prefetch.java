@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 
 /**
  * Reads the rows of the next commands and timers on the {@link PrefetchLanes}, while {@link ReadWaits} finds that it pays. The
- * reads only fill a cache. If a row is not there in time, the apply lane reads it itself.
+ * reads only fill the caches of the state. If a row is not there in time, the apply lane reads it itself.
  *
  * <p>The apply lane chooses what to read, between its commands. It must do that itself, because it asks the application for
  * the idempotency key of each command, and that method need not be thread-safe. Apply lane only, unless a method says otherwise.
@@ -55,14 +55,17 @@ public final class Prefetch implements StatePart {
     private final String name;
     private final Host host;
     private final StateAccess apply;
-    private final PrefetchLanes lanes;
+    private final PrefetchLanes.Queue lanes;
     private final ReadWaits waits;
     private final AppendWatch appends;
     private final List<UpcomingTimers> timers;
     private final Surroundings surroundings = Surroundings.capture();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** Null if the state offers no codec for the commands as they are in the log. A wrapper may have changed them. */
+    /**
+     * Null unless {@code admissionCodec()} returns a codec. The codec of the inner state machine would not do, because a wrapper
+     * may log the commands in another form.
+     */
     private final @Nullable UpcomingCommands commands;
 
     /** Null unless the state is an open {@code RocksStateMachine}. */
@@ -71,14 +74,14 @@ public final class Prefetch implements StatePart {
     private boolean isOn;
     private boolean isCheckDue;
 
-    /** The ordinal of the first command of the current entry that is not that of a timer. */
+    /** The ordinal of the first submitted command of the current entry. Timers that fire in the entry take the earlier ones. */
     private int firstOrdinal;
 
     public Prefetch(TaskContext loop, StateAccess apply, LogTail tail, Timers all) {
         this.apply = apply;
         name = loop.context().name();
         host = loop.context().node().host();
-        lanes = loop.context().node().prefetchLanes();
+        lanes = loop.context().node().prefetchLanes().newQueue();
         waits = new ReadWaits(host.nanoTime());
         appends = new AppendWatch(loop, apply.lane(), this::fill);
         timers = Stream.of(Timer.Kind.values())
@@ -124,9 +127,10 @@ public final class Prefetch implements StatePart {
     public Optional<String> advice() {
         return waitShare() < LIMITING_SHARE
                 ? Optional.empty()
-                : Optional.of("commands wait for reads from the disk most of the time: name their rows in"
-                        + " RocksStateMachine.prefetch"
-                        + (commands == null ? " and return their codec from admissionCodec()" : "")
+                : Optional.of("commands wait for reads from the disk most of the time: check that"
+                        + " RocksStateMachine.prefetch names all their rows"
+                        + (commands == null ? " and that admissionCodec() returns their codec" : "")
+                        + ", submit more commands at once"
                         + ", or raise stateMemoryBytes (or memoryBytes(), if the state machine overrides it)");
     }
 
@@ -219,7 +223,7 @@ public final class Prefetch implements StatePart {
                 : waits.isWorthPrefetching(isOn, host.nanoTime());
     }
 
-    /** A timer ends the prefetching, because a group without commands must also leave the lanes. */
+    /** Checks every second whether to stop. Otherwise a group that gets no more commands would keep the lanes alive. */
     private void checkLater() {
         if (!isCheckDue) {
             isCheckDue = true;

@@ -4,7 +4,6 @@ package io.consenso.runtime.internal.prefetch;
 
 import io.consenso.runtime.internal.node.PrefetchLanes;
 import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -19,16 +18,19 @@ final class PrefetchWindow {
     /** Ends a chain of reads that never ends, such as one that follows a cycle of rows. */
     private static final int TASKS_OF_COMMAND_MAX = 4_096;
 
-    /** A command counts as one read for each so many bytes, because its reads are known only later. */
+    /** The decoded form of a command takes heap until its tasks have run. Meanwhile, so many bytes count as one read. */
     private static final int BYTES_PER_READ = 64;
 
-    private final PrefetchLanes lanes;
+    private final PrefetchLanes.Queue lanes;
     private final Consumer<Runnable> runner;
     private final ArrayDeque<Reads> commands = new ArrayDeque<>(0);
     private final AtomicInteger load = new AtomicInteger();
 
+    /** The moving average of the reads of a command. A new command counts as that many, until it has named its own. */
+    private double usualReads = 16;
+
     /** @param runner runs a task on the calling thread, and does not throw */
-    PrefetchWindow(PrefetchLanes lanes, Consumer<Runnable> runner) {
+    PrefetchWindow(PrefetchLanes.Queue lanes, Consumer<Runnable> runner) {
         this.lanes = lanes;
         this.runner = runner;
     }
@@ -44,7 +46,7 @@ final class PrefetchWindow {
 
     /** Adds a command, and returns the executor for its reads. */
     Executor add(long major, long minor, int bytes) {
-        var reads = new Reads(major, minor, 1 + bytes / BYTES_PER_READ);
+        var reads = new Reads(major, minor, (int) Math.max(1, Math.round(usualReads)) + bytes / BYTES_PER_READ);
         commands.add(reads);
         return reads;
     }
@@ -52,7 +54,7 @@ final class PrefetchWindow {
     /** Removes the commands before a place, and drops their reads that have not begun. */
     void dropBefore(long major, long minor) {
         while (!commands.isEmpty() && commands.getFirst().isBefore(major, minor)) {
-            commands.removeFirst().end();
+            usualReads += (commands.removeFirst().end() - usualReads) / 8;
         }
     }
 
@@ -62,22 +64,28 @@ final class PrefetchWindow {
         }
     }
 
-    /** The tasks wait here and not in the queue of the node, so that an applied command leaves nothing large in there. */
+    /**
+     * The tasks of one command. They refer to the decoded command, which may be large. So they wait here, where {@link #end} can
+     * drop them, and the queue of the lanes only gets a reference to this object.
+     */
     private final class Reads implements Executor {
         private final long major;
         private final long minor;
-        private final int weight;
 
         // Guarded by this.
-        private final Queue<Runnable> waiting = new ArrayDeque<>(4);
+        private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(4);
+
+        /** What this command adds to the load: its tasks, or the estimate while that is higher and a task is left. */
+        private int weight;
+
         private int count;
+        private int finished;
         private boolean isOver;
 
-        Reads(long major, long minor, int weight) {
+        Reads(long major, long minor, int estimate) {
             this.major = major;
             this.minor = minor;
-            this.weight = weight;
-            load.addAndGet(weight);
+            setWeight(estimate);
         }
 
         boolean isBefore(long otherMajor, long otherMinor) {
@@ -85,22 +93,24 @@ final class PrefetchWindow {
         }
 
         @Override
-        public void execute(Runnable task) {
-            synchronized (this) {
-                if (isOver || count == TASKS_OF_COMMAND_MAX) {
-                    return;
-                }
-                waiting.add(task);
-                count++;
-                load.incrementAndGet();
+        public synchronized void execute(Runnable task) {
+            if (isOver || count == TASKS_OF_COMMAND_MAX) {
+                return;
             }
-            lanes.offer(this::runNext);
+            // A dropped task counts too, or wide hints would look narrow and even more of them would enter the window.
+            setWeight(Math.max(weight, ++count));
+            if (lanes.offer(this::runNext)) {
+                waiting.add(task);
+            } else {
+                finished++;
+            }
         }
 
         private void runNext() {
             Runnable task = next();
             if (task != null) {
                 runner.accept(task);
+                finish();
             }
         }
 
@@ -108,10 +118,23 @@ final class PrefetchWindow {
             return waiting.poll();
         }
 
-        synchronized void end() {
+        private synchronized void finish() {
+            if (++finished == count && !isOver) {
+                setWeight(count);
+            }
+        }
+
+        private synchronized void setWeight(int next) {
+            load.addAndGet(next - weight);
+            weight = next;
+        }
+
+        /** Drops the tasks that have not begun, and returns how many there were in all. */
+        synchronized int end() {
             isOver = true;
             waiting.clear();
-            load.addAndGet(-weight - count);
+            setWeight(0);
+            return count;
         }
     }
 }

@@ -40,7 +40,8 @@ final class ReadWaits {
 
     /**
      * Counts the new waits. The state measures them in real time, while the host may have a virtual clock. So those of the
-     * apply lane count only as far as the clock of the host has moved.
+     * apply lane count only as far as the clock of the host has moved. Without those, prefetching never begins, so the others
+     * need no such limit.
      *
      * @param busyNanos for how long the current command or entry has run, by the clock of the host
      */

@@ -82,8 +82,7 @@ final class UpcomingCommands {
         try {
             state.command(codec.decode(command), reads);
         } catch (Throwable t) {
-            // The codec or idempotencyKey has thrown. It does so again when the command is applied, and counts only
-            // then.
+            // The codec or idempotencyKey has thrown. That counts only when the command is applied.
         }
     }
 

@@ -130,9 +130,10 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
      * none. Override it if the state can outgrow its memory. It is only a hint, and changes no outcome even if it is wrong,
      * slow or throws. The first exception is logged.
      *
-     * <p>It is called only while commands wait for the disk, then also for those of timers. It runs on any thread, in parallel
-     * with commands and with itself, so it must not change the state machine. The command may never be applied, and {@code
-     * close()} of the replica does not wait for this method.
+     * <p>It is called only while reads are slow, for submitted commands and for the commands of due timers. It runs on any
+     * thread, in parallel with commands and with itself, so it must not change the state machine. It should not block, because
+     * the groups of a node share those threads. The command may never be applied, and {@code close()} of the replica does not
+     * wait for this method.
      */
     protected void prefetch(C command, TablePrefetcher rows) {}
 
@@ -144,7 +145,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
      * <p>A rejection with the code {@code TOO_EARLY} or {@code NO_INDEX} is not remembered. Commands without a session,
      * such as those of timers, have no key. A key has 1 to 1,024 bytes in UTF-8, and is unique within its group.
      *
-     * <p>To {@linkplain #prefetch prefetch} the key, the replica may also ask earlier, between two other commands.
+     * <p>To {@linkplain #prefetch prefetch} the key, the replica may call this method more than once, also for a
+     * command that is never applied. Such a call never overlaps a command.
      *
      * @param version the version of the group. The keys are part of the state, so an existing application returns them
      *     only from a new version on
@@ -200,8 +202,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     /**
-     * Changes the options of the database, at each {@link #open}. Do not keep the object. Atomic flushes stay off. If an
-     * option cannot work, here or in {@link #tuneTable}, the start fails with its name.
+     * Changes the options of the database, at each {@link #open}. Do not keep the object. Atomic flushes and unordered
+     * writes stay off. If an option cannot work, here or in {@link #tuneTable}, the start fails with its name.
      */
     protected void tuneDatabase(DBOptions options) {}
 

@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.internal.disk.RowPrefetch;
 import io.consenso.storage.rocksdb.internal.state.batch.IdempotencyKeys;
+import io.consenso.storage.rocksdb.internal.state.batch.Scan;
 import io.consenso.storage.rocksdb.internal.state.database.CacheWarmer;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A function {@code then} lets one read follow another. It runs on any thread, and only for a row that exists. Its value
- * may be older than the one that the command will see, so use it only to name further rows.
+ * may be older than the one that the command will see, so use it only to name further rows. It may be skipped for a row above 256
+ * KiB.
  *
  * <p>Reads are dropped once their command has been applied, and after about 4,000 for one command.
  */
@@ -95,7 +97,7 @@ public final class TablePrefetcher {
             rows(range, 1, then);
             return;
         }
-        // A command finds a unique entry through the filters of RocksDB, which a scan would not load.
+        // A command finds a unique entry through the Bloom filters of RocksDB, which a scan would not load.
         database.requireNamed(index.table().name());
         reads.execute(() -> {
             byte[] rowKey = cache.get(index.family(), range.keys().lower);
@@ -108,7 +110,7 @@ public final class TablePrefetcher {
     private <V> void rows(Range<?, V> range, int rowsMax, @Nullable Consumer<? super V> then) {
         database.requireNamed(range.table().name());
         reads.execute(() -> {
-            for (Map.Entry<byte[], byte[]> found : cache.scan(range.family(), range.keys(), rowsMax)) {
+            for (Map.Entry<byte[], byte[]> found : Scan.prefetch(cache, range.family(), range.keys(), rowsMax)) {
                 if (range.index() == null) {
                     pass(range.table(), found.getKey(), found.getValue(), then);
                 } else {
@@ -140,7 +142,7 @@ public final class TablePrefetcher {
         public void command(Object decoded, Executor reads) {
             C command = (C) decoded;
             var rows = new TablePrefetcher(state, reads);
-            // First, because the two methods may not use the same object at once.
+            // The key comes first, so that two threads never use the decoded command at once.
             machine.idempotencyKey(command, state.version())
                     .ifPresent(key -> rows.row(IdempotencyKeys.OUTCOMES, key.getBytes(StandardCharsets.UTF_8)));
             reads.execute(() -> machine.prefetch(command, rows));

@@ -64,6 +64,7 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
             case "code" -> rows.get(BY_CODE, code(id), article -> rows.get(ARTICLES, successorOf(article)));
             case "first" -> rows.get(BY_SHELF, code(id / 3));
             case "shelf" -> rows.scan(BY_SHELF.where(code(id / 3)), 10);
+            case "page" -> rows.scan(ARTICLES.all().from(id), 9);
             case "range" ->
                 rows.scan(
                         ARTICLES.all().from(id).until(id + 2), 10, article -> rows.get(ARTICLES, successorOf(article)));
@@ -120,6 +121,7 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
                         .toList();
             case "first" -> tables.get(BY_SHELF, code(id / 3)).stream().toList();
             case "shelf" -> tables.scan(BY_SHELF.where(code(id / 3))).toList();
+            case "page" -> tables.page(ARTICLES.all().from(id), 8, null).rows();
             case "range" ->
                 tables.scan(ARTICLES.all().from(id).until(id + 2))
                         .map(row -> tables.get(ARTICLES, successorOf(row.getValue())))

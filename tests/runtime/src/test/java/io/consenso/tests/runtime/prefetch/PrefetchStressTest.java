@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -82,7 +83,7 @@ class PrefetchStressTest {
             if (isInCall.getAndSet(true)) {
                 overlaps.add(command);
             }
-            Thread.yield();
+            LockSupport.parkNanos(1);
             isInCall.set(false);
         };
         catalog.onApply = exclusive;

@@ -169,6 +169,72 @@ class PrefetchTest extends ClusterTest<StateMachine> {
     }
 
     @Test
+    void aScanInAHintReadsTheSameBatchesAsTheCommand() {
+        startWithArticles(1);
+
+        sendAll(48, id -> "page " + id);
+
+        assertFewMisses(cluster.peers().get(0), 22);
+    }
+
+    @Test
+    void largeCommandsArePrefetchedAsFarAheadAsSmallOnes() {
+        PeerId only = start(1, 1);
+        List<Integer> distances = new ArrayList<>();
+        hints.put(
+                only,
+                (command, rows) -> distances.add(Integer.parseInt(command.split(" ", -1)[1])
+                        - misses(only).size()));
+
+        sendAll(1, id -> "nothing " + id + (id < 200 ? " key" + id + " " + "x".repeat(32 << 10) : ""));
+
+        assertThat(distances.subList(0, 100)).anyMatch(distance -> distance > 20);
+    }
+
+    @Test
+    void wideHintsAreBoundedToo() {
+        PeerId only = start(1, 1);
+        sendAll(ARTICLE_COUNT, id -> "add 0");
+        List<Integer> distances = new ArrayList<>();
+        hints.put(only, (command, rows) -> {
+            distances.add(
+                    Integer.parseInt(command.split(" ", -1)[1]) - misses(only).size());
+            LongStream.range(0, 500).forEach(id -> rows.get(ARTICLES, id));
+        });
+
+        sendAll(1, id -> "nothing " + id);
+
+        // The width of the hints is unknown at the beginning.
+        assertThat(distances).hasSizeGreaterThan(1_000).allMatch(distance -> distance <= 200);
+        assertThat(distances.subList(500, 1_000)).allMatch(distance -> distance <= 8);
+    }
+
+    @Test
+    void hangingHintsOfOneGroupLeaveLanesToTheOthers() {
+        prepare(1, 1);
+        PeerId only = cluster.peers().get(0);
+        SimulatedCluster<StateMachine> hanging = cluster.furtherGroup("hanging", engine(), this::machine);
+        var healthyHints = new AtomicInteger();
+        hints.put(only, (command, rows) -> {
+            if (command.startsWith("add")) {
+                node(only).takes(Duration.ofMinutes(1));
+            } else {
+                healthyHints.incrementAndGet();
+            }
+        });
+        cluster.start();
+        hanging.awaitLeader(SOON);
+        IntStream.range(0, 500)
+                .mapToObj(id -> hanging.propose(only, Bytes.ofUtf8("add " + id)))
+                .toList()
+                .forEach(reply -> cluster.await(reply, SOON));
+
+        sendAll(8, id -> "nothing " + id);
+
+        assertThat(healthyHints).hasValueGreaterThan(100);
+    }
+
+    @Test
     void theReadsBeginBeforeTheCommit() {
         startWithArticles(3);
         PeerId leader = cluster.awaitLeader(SOON);

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.batch;
 
+import io.consenso.storage.rocksdb.internal.state.database.CacheWarmer;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Spliterator;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
     private static final int FIRST_ROWS = 8;
     private static final int ROWS_MAX = 2048;
+    private static final int PREFETCHED_ROWS_MAX = 128;
 
     private final Source source;
     private final NavigableMap<byte[], byte[]> pending;
@@ -54,6 +58,23 @@ public final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
             Source source, NavigableMap<byte[], byte[]> pending, KeyRange range) {
         source.requireValid();
         return StreamSupport.stream(new Scan(source, pending, range), false);
+    }
+
+    /** Returns the first rows of a range, but at most 128. It reads the same batches as a command that uses that many rows. */
+    public static List<Map.Entry<byte[], byte[]>> prefetch(
+            CacheWarmer cache, String family, KeyRange range, int rowsMax) {
+        Source source = new Source() {
+            @Override
+            public void requireValid() {}
+
+            @Override
+            public boolean read(KeyRange keys, int rows, Collection<Map.Entry<byte[], byte[]>> target) {
+                return target.addAll(cache.scan(family, keys, rows));
+            }
+        };
+        return of(source, Collections.emptyNavigableMap(), range)
+                .limit(Math.max(0, Math.min(rowsMax, PREFETCHED_ROWS_MAX)))
+                .toList();
     }
 
     @Override

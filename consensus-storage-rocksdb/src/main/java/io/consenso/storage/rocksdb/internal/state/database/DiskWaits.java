@@ -22,8 +22,7 @@ final class DiskWaits {
 
     private static final long SLOW_READ_NANOS = 100_000;
 
-    // How many reads are timed after one that was slow for an unknown reason, and after one that has waited for the
-    // disk.
+    // How many reads are timed after one that was slow for any reason, and after one that has waited for the disk.
     private static final int TIMED_AFTER_SLOW_READ = 8;
     private static final int TIMED_AFTER_WAIT = 1_000;
 
@@ -57,7 +56,8 @@ final class DiskWaits {
         return result;
     }
 
-    /** The level and the counters belong to the thread, which may be one of the application. So both keep their values. */
+    /** The level and the counters belong to the thread, and the application may use them too. So this restores the level,
+     * and does not reset the counters. */
     private <T> T time(Read<T> read) throws RocksDBException {
         PerfLevel level = db.getPerfLevel();
         db.setPerfLevel(PerfLevel.ENABLE_TIME_EXCEPT_FOR_MUTEX);

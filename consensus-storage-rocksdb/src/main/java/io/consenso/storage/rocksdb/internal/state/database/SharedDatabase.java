@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 
 /**
  * A database as the budget of its node, the metrics and the {@link CacheWarmer} see it. They call it on threads that also serve
- * other state machines, so it passes no error on to them and never blocks them for long. The owner finds a lasting error at its
+ * other state machines, so it passes no error on to them, and never lets them wait for a stalled write. The owner finds a lasting error at its
  * next write.
  */
 final class SharedDatabase implements MetricSource {
