@@ -26,19 +26,22 @@ import java.util.stream.Stream;
 final class ConsensoContender implements Contender {
     private static final List<String> IDS = List.of("a", "b", "c");
     private static final int REPLAYED_TRANSFERS = 100_000;
+    private static final int FIRST_SECONDS = 60;
     private static final int QUIET_COMPILER_SECONDS = 10;
 
     private final Setup setup;
     private final Protocol engine;
+    private final long memoryBytes;
     private final Optional<String> otherBuild;
     private final Path directory;
     private final List<Process> nodes = new ArrayList<>();
     private String peers = "";
 
     /** @param otherBuild a class path that takes precedence over the classes of this build, except those of this package */
-    ConsensoContender(Setup setup, Protocol engine, Optional<String> otherBuild, Path directory) {
+    ConsensoContender(Setup setup, Protocol engine, long memoryBytes, Optional<String> otherBuild, Path directory) {
         this.setup = setup;
         this.engine = engine;
+        this.memoryBytes = memoryBytes;
         this.otherBuild = otherBuild;
         this.directory = directory;
     }
@@ -57,7 +60,7 @@ final class ConsensoContender implements Contender {
         for (boolean isIndexed : mixes.stream().map(Mix::isPayments).distinct().toList()) {
             ask(leader(), "open " + isIndexed);
         }
-        warmUp(mixes.stream().filter(mix -> mix != Mix.SLOW_REPLAY_UNIFORM).toList());
+        warmUp(mixes.stream().filter(mix -> !mix.startsJvms()).toList());
     }
 
     private Path ownClasses() {
@@ -78,7 +81,7 @@ final class ConsensoContender implements Contender {
         }
     }
 
-    /** Runs the mixes in turn, a second each, until the compilers are quiet or the time is up. A replay needs none. */
+    /** Runs the mixes in turn, a second each, until the compilers are quiet or the time is up. A mix that starts JVMs needs none. */
     private void warmUp(List<Mix> mixes) throws Exception {
         CpuTime cpu = cpuTime();
         var compilers = new CompilerCurve();
@@ -102,7 +105,8 @@ final class ConsensoContender implements Contender {
                 engine.word(),
                 String.valueOf(setup.rows()),
                 String.valueOf(setup.threads()),
-                String.valueOf(setup.parallelQueries()));
+                String.valueOf(setup.parallelQueries()),
+                String.valueOf(memoryBytes));
         List<String> command = new ArrayList<>(LocalProcess.java(ServiceNode.class, arguments));
         int classPath = command.indexOf("-cp") + 1;
         otherBuild.ifPresent(other -> command.set(
@@ -125,8 +129,15 @@ final class ConsensoContender implements Contender {
         Setup.fillPageCache(directory, name -> name.endsWith(".sst"));
         if (mix == Mix.SLOW_REPLAY_UNIFORM) {
             return replay();
+        } else if (mix == Mix.RESTART_UNIFORM) {
+            restart();
+            return measure(mix, FIRST_SECONDS);
         }
         double[] unused = request(mix == Mix.SNAPSHOT_ZIPFIAN ? Mix.TRANSFERS_ZIPFIAN : mix, 1);
+        return measure(mix, seconds);
+    }
+
+    private Turn measure(Mix mix, double seconds) throws Exception {
         CpuTime cpu = cpuTime();
         double[] answer = request(mix, seconds);
         Setup.awaitQuietMachine();
@@ -137,6 +148,21 @@ final class ConsensoContender implements Contender {
                 100.0 * used.compilerNanos() / answer[1],
                 answer[2] / 1e3,
                 mix.readPercent == 0 ? answer[3] / 1e6 : Double.NaN);
+    }
+
+    /** Starts all nodes again from a snapshot, so that no replay fills their caches. */
+    private void restart() throws Exception {
+        String awaiting = "await " + ask(leader(), "applied");
+        for (Process node : nodes) {
+            ask(node, awaiting);
+            ask(node, "snapshot");
+        }
+        close();
+        nodes.clear();
+        for (String id : IDS) {
+            nodes.add(start(id));
+        }
+        ask(leader(), awaiting);
     }
 
     /** Kills a follower, and measures its new JVM from the start of the node until it has applied the whole log. */

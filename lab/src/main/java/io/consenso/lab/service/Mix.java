@@ -18,6 +18,9 @@ enum Mix {
     /** Transfers, while the leader takes a snapshot. */
     SNAPSHOT_ZIPFIAN(0),
 
+    /** Transfers during the first minute after all nodes were started again. */
+    RESTART_UNIFORM(0),
+
     // These run on the SlowDisk.
     SLOW_TRANSFERS_UNIFORM(0),
     SLOW_PAYMENTS_UNIFORM(0),
@@ -50,6 +53,11 @@ enum Mix {
 
     boolean isPayments() {
         return name().contains("PAYMENTS");
+    }
+
+    /** The new JVMs would be cold in the next turns, so run such a mix alone. */
+    boolean startsJvms() {
+        return this == RESTART_UNIFORM || this == SLOW_REPLAY_UNIFORM;
     }
 
     boolean isSlow() {

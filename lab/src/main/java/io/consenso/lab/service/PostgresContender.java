@@ -86,7 +86,7 @@ final class PostgresContender implements Contender {
         call("initdb", "-A", "trust", "-D", "0");
         Files.writeString(
                 directory.resolve("0/postgresql.conf"),
-                SETTINGS.replace("BUFFERS", setup.isLarge() ? "112MB" : "1GB"),
+                SETTINGS.replace("BUFFERS", (setup.memoryBytes() >> 20) + "MB"),
                 StandardOpenOption.APPEND);
         start(0);
         for (boolean isIndexed : mixes.stream().map(Mix::isPayments).distinct().toList()) {
@@ -127,7 +127,7 @@ final class PostgresContender implements Contender {
 
     @Override
     public boolean supports(Mix mix) {
-        return mix != Mix.SNAPSHOT_ZIPFIAN && mix != Mix.SLOW_REPLAY_UNIFORM;
+        return mix != Mix.SNAPSHOT_ZIPFIAN && !mix.startsJvms();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.Table;
 import io.consenso.lab.service.Contender.Turn;
+import io.consenso.storage.rocksdb.RocksOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,12 +39,15 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class ServiceBenchmark implements Callable<Integer> {
+    private static final long DEFAULT_BYTES = RocksOptions.defaults().stateMemoryBytes();
+
     @Option(
             names = "--systems",
             split = ",",
-            description = "postgres, consenso-raft or consenso-paxos; consenso-raft@0.6 is a release."
+            description = "postgres, consenso-raft or consenso-paxos; consenso-raft@0.6 is a release, and"
+                    + " consenso-raft-default has the default memory in place of 1 GiB."
                     + " The first is compared with the others. Default: ${DEFAULT-VALUE}.")
-    private List<String> systems = List.of("consenso-raft", "postgres");
+    private List<String> systems = List.of("consenso-raft", "consenso-raft-default", "postgres");
 
     @Option(
             names = "--large",
@@ -56,7 +60,7 @@ public final class ServiceBenchmark implements Callable<Integer> {
             split = ",",
             completionCandidates = MixWords.class,
             description = "Some of ${COMPLETION-CANDIDATES}. In the slow ones, each read that misses the cache takes"
-                    + " 1 ms. Default: all others.")
+                    + " 1 ms. Default: all others but the restart.")
     private List<String> mixWords = List.of();
 
     @Option(names = "--jars", split = ",", description = "NAME=PATH: the jar of the lab for consenso-raft@NAME.")
@@ -107,7 +111,8 @@ public final class ServiceBenchmark implements Callable<Integer> {
         // PostgreSQL may run as another user.
         boolean unused = data.toFile().setExecutable(true, false);
         SlowDisk disk = mixes.stream().anyMatch(Mix::isSlow) ? SlowDisk.build(data) : SlowDisk.NONE;
-        Setup setup = new Setup(accounts, threads, warmUpSeconds, isLarge, parallelQueries, disk);
+        Setup setup =
+                new Setup(accounts, threads, warmUpSeconds, isLarge ? DEFAULT_BYTES : 1L << 30, parallelQueries, disk);
         Map<String, Contender> contenders = new LinkedHashMap<>();
         for (String system : systems) {
             contenders.put(system, create(system, setup, data.resolve(system)));
@@ -136,7 +141,9 @@ public final class ServiceBenchmark implements Callable<Integer> {
         }
         return isLarge
                 ? List.of(Mix.SLOW_TRANSFERS_UNIFORM, Mix.SLOW_PAYMENTS_UNIFORM, Mix.SLOW_MOSTLY_READS_UNIFORM)
-                : Stream.of(Mix.values()).filter(mix -> !mix.isSlow()).toList();
+                : Stream.of(Mix.values())
+                        .filter(mix -> !mix.isSlow() && !mix.startsJvms())
+                        .toList();
     }
 
     private Contender create(String system, Setup setup, Path directory) throws IOException {
@@ -148,7 +155,9 @@ public final class ServiceBenchmark implements Callable<Integer> {
             throw new IllegalArgumentException(system + " needs --jars=" + parts[1] + "=PATH");
         }
         Optional<String> build = parts.length == 2 ? Optional.ofNullable(jars.get(parts[1])) : Optional.empty();
-        return new ConsensoContender(setup, Protocol.named(parts[0]), build, directory);
+        String engine = parts[0].replaceFirst("-default$", "");
+        long memoryBytes = engine.equals(parts[0]) ? setup.memoryBytes() : DEFAULT_BYTES;
+        return new ConsensoContender(setup, Protocol.named(engine), memoryBytes, build, directory);
     }
 
     private void takeTurns(Map<String, Contender> contenders, List<Mix> mixes) throws Exception {

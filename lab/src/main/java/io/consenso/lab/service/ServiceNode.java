@@ -10,6 +10,7 @@ import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.BufferedReader;
@@ -33,34 +34,28 @@ public final class ServiceNode {
     private final RequestThreads threads;
     private final int rows;
 
-    private ServiceNode(
-            String id, String peers, Path data, Protocol engine, int rows, int threadCount, int parallelQueries)
-            throws Exception {
-        this.rows = rows;
-        replica = Node.start(NettyTransport.bind(PeerId.of(id), peers), RocksStorage.at(data))
+    /** @param args the id, the peers, the data directory, the engine, the numbers of rows, threads and parallel queries, and the memory */
+    private ServiceNode(String[] args) throws Exception {
+        rows = Integer.parseInt(args[4]);
+        RocksOptions storage =
+                RocksOptions.builder().stateMemoryBytes(Long.parseLong(args[7])).build();
+        replica = Node.start(
+                        NettyTransport.bind(PeerId.of(args[0]), args[1]), RocksStorage.at(Path.of(args[2]), storage))
                 .replica("accounts")
-                .engine(engine.engine(Protocol.ELECTION_TIMEOUT))
+                .engine(Protocol.named(args[3]).engine(Protocol.ELECTION_TIMEOUT))
                 .options(ReplicaOptions.builder()
-                        .parallelQueriesMax(parallelQueries)
+                        .parallelQueriesMax(Integer.parseInt(args[6]))
                         .build())
                 .stateMachine(accounts)
                 .start();
         replica.typed(Accounts.SCHEMA).consume("notices", event -> {});
-        threads = new RequestThreads(replica.typed(Accounts.SCHEMA), threadCount, rows);
+        threads = new RequestThreads(replica.typed(Accounts.SCHEMA), Integer.parseInt(args[5]), rows);
     }
 
-    /** Takes the id, the peers, the data directory, the engine, and the numbers of rows, threads and parallel queries. */
     public static void main(String[] args) {
         int status = 0;
         try (var in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
-            var node = new ServiceNode(
-                    args[0],
-                    args[1],
-                    Path.of(args[2]),
-                    Protocol.named(args[3]),
-                    Integer.parseInt(args[4]),
-                    Integer.parseInt(args[5]),
-                    Integer.parseInt(args[6]));
+            var node = new ServiceNode(args);
             for (String line; (line = in.readLine()) != null; ) {
                 System.out.println(ANSWER + node.answer(line.split(" ", -1)));
             }

@@ -21,10 +21,10 @@ import java.util.function.Predicate;
 /**
  * What all systems of a run share.
  *
- * @param isLarge whether PostgreSQL has only as much memory as Consenso has by default
+ * @param memoryBytes the buffers of PostgreSQL, and the {@code stateMemoryBytes} of Consenso
  * @param parallelQueries how many queries Consenso runs at once
  */
-record Setup(int rows, int threads, int warmUpSeconds, boolean isLarge, int parallelQueries, SlowDisk disk) {
+record Setup(int rows, int threads, int warmUpSeconds, long memoryBytes, int parallelQueries, SlowDisk disk) {
     /** Returns three different ports of the loopback interface that are free now. */
     static List<Integer> freePorts() throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
