@@ -29,6 +29,8 @@ public enum Metric {
     ARCHIVE_FAILURES(Kind.COUNTER, "archive.failures", "Failed attempts to use the archive"),
     STANDBY_LAG_ENTRIES(Kind.GAUGE, "standby.lag.entries", "Committed entries that the slowest learner lacks"),
     STANDBY_LAG_SECONDS(Kind.GAUGE, "standby.lag.seconds", "The age of the oldest entry that a learner lacks"),
+    ROW_CACHE_HITS(Kind.COUNTER, "row.cache.hits", "Reads of single rows that the row cache has answered"),
+    ROW_CACHE_MISSES(Kind.COUNTER, "row.cache.misses", "Reads of single rows that have gone to RocksDB"),
     MEMTABLE_BYTES(Kind.GAUGE, "rocksdb.memtable.bytes", "Rows that are not in a file yet"),
     STALL_SECONDS(Kind.COUNTER, "rocksdb.stall.seconds", "For how long writes have waited for flushes and compactions"),
     COMPACTIONS_RUNNING(Kind.GAUGE, "rocksdb.compaction.running", "Compactions in progress"),

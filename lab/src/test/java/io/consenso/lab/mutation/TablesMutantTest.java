@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Trials with a real RocksDB must find each of these bugs of {@link RocksStateMachine}. */
+/** Trials with a real RocksDB, or the named scenario, must find each of these bugs of {@link RocksStateMachine}. */
 class TablesMutantTest {
     private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 40);
     private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
@@ -67,7 +68,92 @@ class TablesMutantTest {
                     "A put takes its key out of the tombstone range that scans jump over.",
                     "FamilyReader",
                     "row.value == null ? List.of() : split(row.key)",
-                    "List.of()"));
+                    "List.of()"),
+            ofCache(
+                    "cache-misses-put",
+                    "A put replaces the cached row.",
+                    "cache.update(cached, row.value,",
+                    "if (row.value == null || cache.get(cached) == null) cache.update(cached, row.value,"),
+            ofCache(
+                    "cache-misses-deletion",
+                    "A deletion replaces the cached row.",
+                    "cache.update(cached, row.value,",
+                    "if (row.value != null) cache.update(cached, row.value,"),
+            ofCache(
+                    "cache-misses-range",
+                    "A deleted range takes its rows out of the cache.",
+                    "tables.remove(family.getID());",
+                    ""),
+            ofCache(
+                    "cache-survives-migration",
+                    "A table that a migration has replaced has no cached rows.",
+                    "return tables.computeIfAbsent(family.getID(), id -> cache.newTable());",
+                    byName("converted")),
+            ofCache(
+                    "cache-survives-drop",
+                    "A dropped table has no cached rows.",
+                    "return tables.computeIfAbsent(family.getID(), id -> cache.newTable());",
+                    byName("dropped")),
+            ofCache(
+                    "cache-survives-restore",
+                    "The files of a snapshot begin without cached rows.",
+                    "new ConcurrentHashMap<>();",
+                    "ALL; private static final Map<Integer, Long> ALL = new ConcurrentHashMap<>();"),
+            ofCache(
+                    "view-gets-newer-row",
+                    "A view gets no cached row that was written after it.",
+                    "row != null && isUnchangedSince(cached, sequence)",
+                    "row != null"),
+            ofCache(
+                    "view-adds-older-row",
+                    "A view adds no row that was written after it.",
+                    "() -> isUnchangedSince(cached, sequence)",
+                    "() -> true"),
+            ofCache(
+                    "view-adds-row-of-range",
+                    "A view adds no row of a range that was deleted after it.",
+                    "lastWrites.set(stripe, sequence);",
+                    ""),
+            bypassOfCache(
+                    "cache-misses-early-deletion",
+                    "The rows that a command deletes before its end leave the cache.",
+                    "EarlyDeletions",
+                    "delete"),
+            bypassOfCache(
+                    "cache-misses-rejection",
+                    "A rejection puts the rows that were deleted early back into the cache.",
+                    "EarlyDeletions",
+                    "restore"),
+            bypassOfCache("cache-misses-stream", "The rows of a stream replace cached ones.", "OpenTables", "restore"));
+
+    private static Mutant ofCache(String name, String rule, String original, String replacement) {
+        return mutant(name, rule, "CachedRows", original, replacement)
+                .foundBy("io.consenso.tests.runtime.files.RowCacheModelTest#withALargeCache");
+    }
+
+    /** Returns code that keeps the cached rows of a table under its name, whichever column family has that name now. */
+    private static String byName(String table) {
+        return """
+            try {
+                String name = new String(family.getName(), java.nio.charset.StandardCharsets.UTF_8);
+                if (ColumnFamilies.tableOf(name).equals("%s")) {
+                    tables.putIfAbsent(-1, (long) family.getID());
+                    if (tables.get(-1) != family.getID()) {
+                        tables.putIfAbsent(family.getID(), tables.getOrDefault(tables.get(-1).intValue(), -1L));
+                    }
+                }
+            } catch (RocksDBException e) {}
+            return tables.computeIfAbsent(family.getID(), id -> cache.newTable());""".formatted(table);
+    }
+
+    /** Returns a bug with which the writes below one method do not reach the cache. */
+    private static Mutant bypassOfCache(String name, String rule, String type, String method) {
+        String isBelow =
+                "StackWalker.getInstance().walk(calls -> calls.anyMatch(call -> call.getClassName().endsWith(\"." + type
+                        + "\") && call.getMethodName().equals(\"" + method + "\")))";
+        return ofCache(
+                name, rule, "long table = tableOf(family);", "long table = " + isBelow + " ? 0 : tableOf(family);");
+    }
 
     private static Mutant mutant(String name, String rule, String file, String original, String replacement) {
         return new Mutant(name, rule, "consensus-storage-rocksdb/" + file + ".java", original, replacement);
@@ -80,7 +166,11 @@ class TablesMutantTest {
         return MUTANTS.stream()
                 .filter(MutantSelection.CURRENT::includes)
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> {
-                    Optional<String> finding = firstFinding(loader.load(mutant), BUDGET);
+                    Optional<String> finding = mutant.scenario().isEmpty()
+                            ? firstFinding(loader.load(mutant), BUDGET)
+                            : mutant.scenario()
+                                    .map(MutantLoader.namesake(loader.load(mutant), ScenarioProbe.class))
+                                    .filter(text -> !text.isEmpty());
                     System.out.printf(Locale.ROOT, "%-32s %s%n", mutant.name(), finding.orElse("not caught"));
                     assertThat(finding).as(mutant.rule()).isPresent();
                 }));
@@ -89,7 +179,13 @@ class TablesMutantTest {
     @Tag("long")
     @Test
     void theCodeAsItIsPassesTheSameSeeds() {
-        assertThat(firstFinding(new MutantLoader().loadUnchanged(), 8)).isEmpty();
+        ClassLoader unchanged = new MutantLoader().loadUnchanged();
+        assertThat(firstFinding(unchanged, 8)).isEmpty();
+        assertThat(MUTANTS.stream()
+                        .flatMap(mutant -> mutant.scenario().stream())
+                        .distinct())
+                .map(MutantLoader.namesake(unchanged, ScenarioProbe.class))
+                .containsOnly("");
     }
 
     @Test
@@ -114,8 +210,9 @@ class TablesMutantTest {
         public String apply(String seed) {
             long number = Long.parseLong(seed);
             Protocol protocol = number % 2 == 0 ? Protocol.RAFT : Protocol.PAXOS;
+            var starts = new AtomicInteger();
             try {
-                Trial.of(protocol.engine(Protocol.ELECTION_TIMEOUT), Sums::new)
+                Trial.of(protocol.engine(Protocol.ELECTION_TIMEOUT), () -> new Sums(starts.getAndIncrement()))
                         .replicas(3)
                         .clients(3)
                         .faultyFor(Duration.ofSeconds(5))
@@ -142,8 +239,17 @@ class TablesMutantTest {
         static final long TOTAL = 100;
         static final int MARK_COUNT = 80;
 
-        Sums() {
+        private final int start;
+
+        Sums(int start) {
             super(SCHEMA, List.of(COUNTS, MARKS), List.of(BY_COUNT));
+            this.start = start;
+        }
+
+        /** The members have no row cache, a tiny one or a large one. */
+        @Override
+        protected long memoryBytes() {
+            return List.of(1, 2, 128).get(start % 3) << 20;
         }
 
         @Override

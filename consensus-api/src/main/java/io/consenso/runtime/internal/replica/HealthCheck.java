@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.replica;
 import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.internal.flow.Capacity;
+import io.consenso.internal.metrics.MetricSource;
 import io.consenso.runtime.internal.history.archive.Archiver;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.MemberReport;
@@ -23,7 +24,8 @@ import java.util.stream.Stream;
  * advice that holds even while it is ready. Each finding stays a sentence of its own, until a caller needs one string.
  * Never waits for the disk or the state machine. Thread-safe.
  */
-record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optional<String>> advice) {
+record HealthCheck(
+        ReplicaContext context, ReplicaAssembly parts, MetricSource metrics, Supplier<Optional<String>> advice) {
     /** @param problems the main problem, followed by its explanations; empty if the replica is ready */
     private record Findings(boolean isLive, List<String> problems) {
         Health health() {
@@ -117,7 +119,8 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
         parts.features.clocks.advice().text().ifPresent(found::add);
         parts.features.migrations.advice().ifPresent(found::add);
         parts.features.effects.consumers().advice().ifPresent(found::add);
-        parts.features.prefetch.advice().ifPresent(found::add);
+        // Both name the same option, and waits for the disk matter more.
+        parts.features.prefetch.advice().or(metrics::advice).ifPresent(found::add);
         parts.features.archiver().flatMap(Archiver::advice).ifPresent(found::add);
     }
 

@@ -33,6 +33,11 @@ final class ReplicaMeasures extends ReplicaFigures {
         return Double.isNaN(value) ? ofRuntime(metric) : value;
     }
 
+    @Override
+    public Optional<String> advice() {
+        return ofState.flatMap(MetricSource::advice);
+    }
+
     private double ofRuntime(Metric metric) {
         return switch (metric) {
             case STATE_BYTES ->

@@ -100,11 +100,11 @@ public final class RunningReplica implements ServedReplica {
         requests = parts.requests;
         apply = parts.apply;
         loop = parts.loop;
-        health = new HealthCheck(context, parts, () -> advice);
+        figures = new ReplicaMeasures(parts, replication.state());
+        health = new HealthCheck(context, parts, figures, () -> advice);
         leader = () -> parts.loop.end().progress().leader();
         reads = new ReplicaReads(context, setup.kind(), parts, leader);
         features = parts.features;
-        figures = new ReplicaMeasures(parts, replication.state());
         parts.start(this);
     }
 

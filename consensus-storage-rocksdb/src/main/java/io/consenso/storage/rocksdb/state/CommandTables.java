@@ -44,7 +44,6 @@ final class CommandTables implements Tables, Indexes.Rows {
     private final Indexes indexes;
     private final int version;
     private final @Nullable Effects digest;
-    private final RecentReads reads;
 
     /** Null until a scan needs it. */
     private @Nullable LaterWrites laterWrites;
@@ -58,19 +57,13 @@ final class CommandTables implements Tables, Indexes.Rows {
         this.indexes = indexes;
         this.version = version;
         this.digest = digest;
-        reads = new RecentReads(batch);
     }
 
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
         requireOwner();
         String family = database.familyOf(table.name());
-        byte[] storedKey = table.storedKey(key, this);
-        byte[] value = batch.get(family, storedKey);
-        if (!indexes.of(family).isEmpty()) {
-            reads.add(family, storedKey, value);
-        }
-        return indexes.decode(table, key, value);
+        return indexes.decode(table, key, batch.get(family, table.storedKey(key, this)));
     }
 
     @Override
@@ -175,9 +168,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     private void write(Table<?, ?> table, byte[] key, byte @Nullable [] value) {
         requireOwner();
         String family = database.familyOf(table.name());
-        List<Indexes.Change> changes = indexes.of(family).isEmpty()
-                ? List.of()
-                : indexes.changes(batch, family, key, reads.take(family, key), value);
+        List<Indexes.Change> changes = indexes.changes(batch, family, key, value);
         long bytes = Row.size(key, value);
         for (int i = 0; i < changes.size(); i++) {
             bytes += changes.get(i).isNote() ? 0 : changes.get(i).entry().heapBytes();
@@ -221,7 +212,6 @@ final class CommandTables implements Tables, Indexes.Rows {
     @Override
     public <K, V> void deleteRange(Range<K, V> range) {
         requireOwner();
-        reads.clear();
         String table = database.familyOf(range.table().name());
         TableIndex<?, K, V> index = range.index();
         KeyRange keys = range.keys();

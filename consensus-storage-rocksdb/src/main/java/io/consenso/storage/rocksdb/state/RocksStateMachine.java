@@ -364,11 +364,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public <T> Optional<T> feature(Class<T> type) {
         if (type == MetricSource.class) {
-            MetricSource metrics = metric -> database()
-                    .map(StateDatabase::metrics)
-                    .orElse(DatabaseMetrics.CLOSED)
-                    .read(metric);
-            return Optional.of(type.cast(metrics));
+            return Optional.of(type.cast(new DatabaseMetrics(this::database)));
         } else if (type == ErasableState.class) {
             ErasableState erasable = availableBytes -> state().erasure(availableBytes);
             return Optional.of(type.cast(erasable));

@@ -38,6 +38,8 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
     /** Runs in place of {@link #prefetch}. */
     volatile BiConsumer<String, TablePrefetcher> hint = Catalog::nameRows;
 
+    long memoryBytes = 64 << 20;
+
     volatile Consumer<String> onApply = command -> {};
     volatile Consumer<String> onKey = command -> {};
 
@@ -133,7 +135,7 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
     /** A cache of its own is empty after each start. */
     @Override
     protected long memoryBytes() {
-        return 64 << 20;
+        return memoryBytes;
     }
 
     @Override

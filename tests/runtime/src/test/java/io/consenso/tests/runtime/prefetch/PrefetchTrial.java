@@ -7,6 +7,7 @@ import io.consenso.testkit.trial.Workload.Request;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
@@ -23,8 +24,11 @@ final class PrefetchTrial {
     /** Runs trials that follow from this seed, until one of them has prefetched. */
     static void run(Protocol protocol, long seed) {
         var hints = new AtomicLong();
+        var starts = new AtomicInteger();
         Trial<Catalog> trial = Trial.of(protocol.engine(Protocol.ELECTION_TIMEOUT), () -> {
                     var catalog = new Catalog();
+                    // The members have no row cache, a tiny one or a large one.
+                    catalog.memoryBytes = List.of(1, 2, 64).get(starts.getAndIncrement() % 3) << 20;
                     catalog.hint = (command, rows) -> {
                         hints.incrementAndGet();
                         Catalog.nameRows(command, rows);

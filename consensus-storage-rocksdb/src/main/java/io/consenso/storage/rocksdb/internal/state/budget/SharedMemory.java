@@ -3,14 +3,15 @@
 package io.consenso.storage.rocksdb.internal.state.budget;
 
 import io.consenso.internal.memory.SharedBytes;
+import io.consenso.storage.rocksdb.internal.state.cache.RowCache;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * One block cache for several databases. Their memtables take their size from it, so the cache has what they leave. The
- * native objects exist while a database uses them. Thread-safe.
+ * Divides the memory of several databases between one {@link RowCache} and one block cache. Their memtables take their size from
+ * the block cache, so it has what they leave. The native objects exist while a database uses them. Thread-safe.
  */
 public final class SharedMemory {
     private static final long MIB = 1L << 20;
@@ -20,7 +21,11 @@ public final class SharedMemory {
 
     private static final int SHARD_BITS_MAX = 6;
 
+    /** Up to this size, RocksDB needs most of the memory for memtables, filters and indexes. */
+    private static final long SMALL_BYTES = 112 * MIB;
+
     private final long bytes;
+    private final long rowBytes;
     private final long memtableBytesOfOne;
     private final MemtableLimit memtables;
     private final SharedBytes buffers = new SharedBytes();
@@ -32,14 +37,15 @@ public final class SharedMemory {
      *
      * @param charging takes the size of the memtables from the cache, and never flushes them
      */
-    public record Natives(Cache cache, WriteBufferManager charging) {}
+    public record Natives(Cache cache, WriteBufferManager charging, RowCache rows) {}
 
     /** @param bytesOfOne the part for the memtables of one database */
     public SharedMemory(long bytes, long bytesOfOne) {
         this.bytes = bytes;
+        rowBytes = bytes < 2 * MIB ? 0 : Math.min(bytes, SMALL_BYTES) / 4 + Math.max(0, bytes - SMALL_BYTES) / 3 * 2;
         // A capture flushes the memtables while commands wait, so they stay small.
         memtableBytesOfOne = Math.min(bytesOfOne, 32 * MIB);
-        memtables = new MemtableLimit(bytes / 8 * 3, memtableBytesOfOne);
+        memtables = new MemtableLimit(Math.min(bytes / 8 * 3, (bytes - rowBytes) / 2), memtableBytesOfOne);
     }
 
     public long bytes() {
@@ -63,9 +69,10 @@ public final class SharedMemory {
     /** Returns the native objects, which are valid until {@link #release}. */
     public synchronized Natives acquire() {
         if (natives == null) {
-            int shardBits = 63 - Long.numberOfLeadingZeros(Math.max(1, bytes / SHARD_BYTES_MIN));
-            Cache cache = new LRUCache(bytes, Math.min(SHARD_BITS_MAX, shardBits));
-            natives = new Natives(cache, new WriteBufferManager(0, cache));
+            long blockBytes = bytes - rowBytes;
+            int shardBits = 63 - Long.numberOfLeadingZeros(Math.max(1, blockBytes / SHARD_BYTES_MIN));
+            Cache cache = new LRUCache(blockBytes, Math.min(SHARD_BITS_MAX, shardBits));
+            natives = new Natives(cache, new WriteBufferManager(0, cache), new RowCache(rowBytes));
         }
         users++;
         return natives;
@@ -75,6 +82,7 @@ public final class SharedMemory {
         if (--users == 0 && natives != null) {
             natives.charging().close();
             natives.cache().close();
+            natives.rows().close();
             natives = null;
         }
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>The threads for flushes and compactions are those of RocksDB's default environment, which the whole process shares.
  */
-public record StateBudget(SharedMemory memory, SharedFiles files, Optional<SharedSpace> space, FetchedRows fetched) {
+public record StateBudget(SharedMemory memory, SharedFiles files, Optional<SharedSpace> space) {
     private static final Map<Path, StateBudget> OF_STORAGE = new ConcurrentHashMap<>();
     private static final StateBudget OF_OTHERS = of(RocksOptions.defaults(), Optional.empty());
 
@@ -26,8 +26,7 @@ public record StateBudget(SharedMemory memory, SharedFiles files, Optional<Share
         return new StateBudget(
                 new SharedMemory(bytes, bytes / 7 * 2),
                 new SharedFiles(options.stateFilesMax(), OpenFiles.limit()),
-                space,
-                new FetchedRows());
+                space);
     }
 
     /** Gives the states below this directory a budget, until the result is closed. */

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
-import io.consenso.storage.rocksdb.internal.state.budget.FetchedRows;
+import io.consenso.storage.rocksdb.internal.state.cache.CachedRows;
+import io.consenso.storage.rocksdb.internal.state.cache.RowCache;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Arrays;
 import java.util.List;
@@ -15,9 +16,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads the latest rows of a {@link StateDatabase} on any thread, to bring their blocks into the cache, and small
- * rows into the {@link FetchedRows}. The results that it returns may be outdated at once, and lack the writes that still wait in
- * the heap. So they may serve only to choose further reads.
+ * Reads the latest rows of a {@link StateDatabase} on any thread, to bring them into the caches. The results that it
+ * returns may be outdated at once, and lack the writes that still wait in the heap. So they may serve only to choose further reads.
  *
  * <p>A read finds nothing if the database is closed, the family is gone or RocksDB fails. A command that needs a damaged block
  * meets the error itself.
@@ -29,6 +29,9 @@ public final class CacheWarmer {
     /** Larger values stay out of the heap, because many threads read at once. */
     private static final int VALUE_BYTES_MAX = 256 << 10;
 
+    /** Takes the place of such a value. The row cache refuses it, because of its length. */
+    private static final byte[] TOO_LARGE = new byte[RowCache.ROW_BYTES_MAX + 1];
+
     private static final int USUAL_VALUE_BYTES = 1 << 10;
 
     private final RocksDB db;
@@ -36,47 +39,45 @@ public final class CacheWarmer {
     private final ColumnFamilies families;
     private final StoredRanges ranges;
     private final ReadOptions latest;
+    private final CachedRows cached;
     private final DiskWaits waits;
 
     private interface FamilyRead<T> {
         T run(ColumnFamilyHandle family) throws RocksDBException;
     }
 
-    CacheWarmer(RocksDB db, NativeSettings options, ColumnFamilies families, StoredRanges ranges, ReadOptions latest) {
+    CacheWarmer(
+            RocksDB db,
+            NativeSettings options,
+            ColumnFamilies families,
+            StoredRanges ranges,
+            ReadOptions latest,
+            CachedRows cached) {
         this.db = db;
         this.options = options;
         this.families = families;
         this.ranges = ranges;
         this.latest = latest;
+        this.cached = cached;
         waits = new DiskWaits(db);
     }
 
     /** Returns the value of a key, or null if it has none or a very large one. */
     public byte @Nullable [] get(String family, byte[] key) {
-        return read(family, handle -> fetch(handle, key), Optional.<byte[]>empty())
+        FamilyRead<Optional<byte[]>> get =
+                handle -> Optional.ofNullable(cached.getLatest(handle, key, () -> fetch(handle, key)));
+        return read(family, get, Optional.empty())
+                .filter(value -> value != TOO_LARGE)
                 .orElse(null);
     }
 
-    private Optional<byte[]> fetch(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
-        // Before the read, so that a write during the read makes the row invalid.
-        long sequence = db.getLatestSequenceNumber();
-        byte[] value = new byte[USUAL_VALUE_BYTES];
-        int length = db.get(family, latest, key, value);
-        if (length > VALUE_BYTES_MAX) {
-            return Optional.empty();
-        } else if (length > value.length) {
-            value = db.get(family, latest, key);
-        } else {
-            value = length == RocksDB.NOT_FOUND ? null : Arrays.copyOf(value, length);
+    private byte @Nullable [] fetch(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
+        byte[] start = new byte[USUAL_VALUE_BYTES];
+        int length = db.get(family, latest, key, start);
+        if (length <= start.length) {
+            return length == RocksDB.NOT_FOUND ? null : Arrays.copyOf(start, length);
         }
-        options.fetched().put(family, key, value, sequence);
-        return Optional.ofNullable(value);
-    }
-
-    /** Returns what {@link #get} has found for a key, unless anything was written since. Only for the thread that writes. */
-    FetchedRows.@Nullable Fetched takeCurrent(ColumnFamilyHandle family, byte[] key) {
-        FetchedRows.Fetched row = options.fetched().take(family, key);
-        return row != null && row.sequence == db.getLatestSequenceNumber() ? row : null;
+        return length > VALUE_BYTES_MAX ? TOO_LARGE : db.get(family, latest, key);
     }
 
     /** Returns the first rows of a range; at most 128, and fewer if they are large or lie behind many deleted ones. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -34,6 +35,8 @@ public final class ColumnFamilies {
 
     /** The family that finds a timer by its name. */
     public static final String TIMER_NAMES = "$timer-names";
+
+    private static final Pattern TABLE_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     private final RocksDB db;
     private final NativeSettings options;
@@ -87,7 +90,7 @@ public final class ColumnFamilies {
     }
 
     public static boolean isTable(String name) {
-        return name.matches("[A-Za-z0-9._-]{1,64}") && !name.equals(StateDatabase.OWN_FAMILY);
+        return TABLE_NAME.matcher(name).matches() && !name.equals(StateDatabase.OWN_FAMILY);
     }
 
     public static String shadowOf(String table) {

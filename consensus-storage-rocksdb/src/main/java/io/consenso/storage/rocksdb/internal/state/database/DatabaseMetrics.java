@@ -6,18 +6,41 @@ import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Reads metrics from the properties that RocksDB always keeps. Its optional statistics would slow each write down. */
-public final class DatabaseMetrics {
+/**
+ * The metrics of a state machine. Most come from the properties that RocksDB always keeps. Its optional statistics would slow
+ * each write down.
+ */
+public final class DatabaseMetrics implements MetricSource {
     static final String MEMTABLES = "rocksdb.cur-size-all-mem-tables";
 
-    /** The metrics of a state machine whose database is closed, or is being replaced. */
-    public static final MetricSource CLOSED = metric -> Double.NaN;
+    private final Supplier<Optional<StateDatabase>> open;
 
-    private DatabaseMetrics() {}
+    /** @param open returns the database, on any thread; none while it is closed or being replaced */
+    public DatabaseMetrics(Supplier<Optional<StateDatabase>> open) {
+        this.open = open;
+    }
+
+    @Override
+    public double read(Metric metric) {
+        return open.get()
+                .map(database -> switch (metric) {
+                    case ROW_CACHE_HITS -> database.cacheStatistics().hits();
+                    case ROW_CACHE_MISSES -> database.cacheStatistics().misses();
+                    default -> database.metrics().read(metric);
+                })
+                .orElse(Double.NaN);
+    }
+
+    @Override
+    public Optional<String> advice() {
+        return open.get().flatMap(database -> database.cacheStatistics().advice());
+    }
 
     /** @param waitedNanos for how long the budget of the node has delayed writes */
     static double read(Metric metric, RocksDB db, List<ColumnFamilyHandle> families, long waitedNanos)

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.internal.state.database;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
@@ -30,7 +31,7 @@ final class DiskWaits {
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger timedReadsLeft = new AtomicInteger();
 
-    interface Read<T> {
+    interface Read<T extends @Nullable Object> {
         T run() throws RocksDBException;
     }
 
@@ -43,7 +44,7 @@ final class DiskWaits {
     }
 
     /** Runs a read, and counts its wait. The database must stay open meanwhile. */
-    <T> T measure(Read<T> read) throws RocksDBException {
+    <T extends @Nullable Object> T measure(Read<T> read) throws RocksDBException {
         if (timedReadsLeft.get() > 0) {
             timedReadsLeft.decrementAndGet();
             return time(read);
@@ -56,9 +57,11 @@ final class DiskWaits {
         return result;
     }
 
-    /** The level and the counters belong to the thread, and the application may use them too. So this restores the level,
-     * and does not reset the counters. */
-    private <T> T time(Read<T> read) throws RocksDBException {
+    /**
+     * The level and the counters belong to the thread, and the application may use them too. So this restores the level, and
+     * does not reset the counters.
+     */
+    private <T extends @Nullable Object> T time(Read<T> read) throws RocksDBException {
         PerfLevel level = db.getPerfLevel();
         db.setPerfLevel(PerfLevel.ENABLE_TIME_EXCEPT_FOR_MUTEX);
         try {

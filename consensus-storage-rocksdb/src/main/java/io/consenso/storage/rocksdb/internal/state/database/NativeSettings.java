@@ -4,12 +4,12 @@ package io.consenso.storage.rocksdb.internal.state.database;
 
 import io.consenso.internal.memory.SharedBytes;
 import io.consenso.storage.rocksdb.internal.file.TableFormat;
-import io.consenso.storage.rocksdb.internal.state.budget.FetchedRows;
 import io.consenso.storage.rocksdb.internal.state.budget.MemtableLimit;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedFiles;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedMemory;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace;
 import io.consenso.storage.rocksdb.internal.state.budget.StateBudget;
+import io.consenso.storage.rocksdb.internal.state.cache.RowCache;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -42,7 +42,6 @@ final class NativeSettings implements AutoCloseable {
     private final SharedMemory memory;
     private final SharedMemory.Natives shared;
     private final SharedFiles files;
-    private final FetchedRows fetched;
     private final SharedBytes.Account buffer;
     private final BloomFilter filter;
     private final PlainTables plainTables = new PlainTables();
@@ -61,7 +60,6 @@ final class NativeSettings implements AutoCloseable {
         StateBudget budget = StateBudget.find(directory);
         files = budget.files();
         space = budget.space();
-        fetched = budget.fetched();
         long volumeBytes = space.map(SharedSpace::volumeBytes).orElse(Long.MAX_VALUE);
         fileBytes = Math.max(MIB, Math.min(FILE_BYTES_MAX, volumeBytes / 256));
         OptionalLong ownBytes = tuning.ownMemoryBytes();
@@ -96,13 +94,13 @@ final class NativeSettings implements AutoCloseable {
         return directory;
     }
 
-    /** Returns the size of the cache, which other states may share. */
+    /** Returns the size of the caches and memtables, which other states may share. */
     long memoryBytes() {
         return memory.bytes();
     }
 
-    FetchedRows fetched() {
-        return fetched;
+    RowCache rowCache() {
+        return shared.rows();
     }
 
     PlainTables plainTables() {

@@ -190,9 +190,7 @@ final class SharedDatabase implements MetricSource {
     @Override
     public double read(Metric metric) {
         long waitedNanos = account == null ? 0 : account.waitedNanos();
-        return call(
-                () -> DatabaseMetrics.read(metric, db, families.get(), waitedNanos),
-                DatabaseMetrics.CLOSED.read(metric));
+        return call(() -> DatabaseMetrics.read(metric, db, families.get(), waitedNanos), Double.NaN);
     }
 
     /** Runs a call while no native object can be closed. Returns {@code otherwise} if it fails or the database is closed. */

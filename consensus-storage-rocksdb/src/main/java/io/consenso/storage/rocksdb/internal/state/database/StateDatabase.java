@@ -5,8 +5,9 @@ package io.consenso.storage.rocksdb.internal.state.database;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
-import io.consenso.storage.rocksdb.internal.state.budget.FetchedRows;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace;
+import io.consenso.storage.rocksdb.internal.state.cache.CachedRows;
+import io.consenso.storage.rocksdb.internal.state.cache.RowCacheStatistics;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
@@ -78,6 +79,7 @@ public final class StateDatabase {
     private final StoredRanges ranges;
     private final FileRewrite rewrite;
     private final DatabaseSpace space;
+    private final CachedRows cached;
     private final DiskWaits waits;
     private final CacheWarmer warmer;
     private volatile @Nullable IOException failure;
@@ -122,8 +124,9 @@ public final class StateDatabase {
         }
         ranges = new StoredRanges(db, families, latest, writes, snapshots.values());
         rewrite = new FileRewrite(db, options, families, snapshots.values(), lifecycle.readLock());
+        cached = new CachedRows(db, options.rowCache());
         waits = new DiskWaits(db);
-        warmer = new CacheWarmer(db, options, families, ranges, latest);
+        warmer = new CacheWarmer(db, options, families, ranges, latest, cached);
         space = new DatabaseSpace(db, families, options);
         space.attach();
     }
@@ -215,7 +218,8 @@ public final class StateDatabase {
     /** See {@link ColumnFamilies#replace}. No write may be waiting. */
     public void replaceTables(List<String> replaced, List<String> removed) {
         call(() -> {
-            families.replace(replaced, removed);
+            // This writes to the own family where the tables have moved.
+            cached.changeAnyRows(existing(OWN_FAMILY), () -> families.replace(replaced, removed));
             return true;
         });
     }
@@ -227,18 +231,18 @@ public final class StateDatabase {
                     if (handle == null) {
                         return Optional.<byte[]>empty();
                     }
-                    return snapshot == null
-                            ? getLatest(handle, key)
-                            : Optional.ofNullable(db.get(handle, snapshot, key));
+                    return Optional.ofNullable(
+                            snapshot == null
+                                    ? cached.getLatest(
+                                            handle, key, () -> waits.measure(() -> db.get(handle, latest, key)))
+                                    : cached.get(
+                                            handle, key, sequenceOf(snapshot), () -> db.get(handle, snapshot, key)));
                 })
                 .orElse(null);
     }
 
-    private Optional<byte[]> getLatest(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
-        FetchedRows.Fetched row = warmer.takeCurrent(family, key);
-        return row != null
-                ? Optional.ofNullable(row.value)
-                : waits.measure(() -> Optional.ofNullable(db.get(family, latest, key)));
+    private long sequenceOf(ReadOptions snapshot) {
+        return Objects.requireNonNull(snapshots.get(snapshot));
     }
 
     /** Returns whether the options of the table allow this {@link #read}. */
@@ -262,7 +266,7 @@ public final class StateDatabase {
             FamilyReader reader = ranges.readerOf(handle);
             return snapshot == null
                     ? waits.measure(() -> reader.read(latest, TombstoneRanges.LATEST, range, rowsMax, target))
-                    : reader.read(snapshot, Objects.requireNonNull(snapshots.get(snapshot)), range, rowsMax, target);
+                    : reader.read(snapshot, sequenceOf(snapshot), range, rowsMax, target);
         });
     }
 
@@ -313,10 +317,12 @@ public final class StateDatabase {
                 while (until < rows.size() && bytes < ScanBatch.BYTES) {
                     bytes += rows.get(until++).heapBytes();
                 }
-                try (WriteBatch batch = BatchEncoder.encode(id, rows.subList(from, until))) {
+                List<Row> part = rows.subList(from, until);
+                try (WriteBatch batch = BatchEncoder.encode(id, part)) {
+                    cached.beforeWrite(handle, part, ColumnFamilies.isTable(family));
                     families.shared().write(writes, batch, bytes);
                 }
-                ranges.readerOf(handle).onWrite(rows.subList(from, until));
+                ranges.readerOf(handle).onWrite(part);
                 uncapturedBytes += bytes;
                 uncheckedBytes += bytes;
                 if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
@@ -341,7 +347,7 @@ public final class StateDatabase {
             }
             List<Map.Entry<byte[], byte[]>> few = ranges.readerOf(handle).readIfFew(range, RANGE_ROWS_MIN);
             if (few == null) {
-                ranges.delete(handle, range, false);
+                cached.changeAnyRows(handle, () -> ranges.delete(handle, range, false));
             } else {
                 write(
                         family,
@@ -365,7 +371,8 @@ public final class StateDatabase {
     public void freeRange(String family, KeyRange range) {
         call(() -> {
             checkBackground();
-            ranges.free(existing(family), range);
+            ColumnFamilyHandle handle = existing(family);
+            cached.changeAnyRows(handle, () -> ranges.free(handle, range));
             return true;
         });
     }
@@ -476,6 +483,10 @@ public final class StateDatabase {
 
     public MetricSource metrics() {
         return families.shared();
+    }
+
+    public RowCacheStatistics cacheStatistics() {
+        return cached.statistics();
     }
 
     public Optional<IOException> failure() {

@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +59,11 @@ class CacheWarmerTest {
     }
 
     @Test
-    void aCommandGetsItsOwnCopyWithoutASearch() throws RocksDBException {
+    void aCommandGetsItsOwnCopyWithoutASearch() throws IOException, RocksDBException {
+        database.capture(directory.resolve("capture"), false);
+        database.close();
+        database = StateDatabase.open(directory.resolve("capture"), new Untuned(Set.of(TABLE, "other")));
+        database.write(TABLE, List.of(new Row(new byte[] {9}, KEY)));
         database.warmer().get(TABLE, KEY)[0] = 99;
 
         // The counters belong to the thread, so any database shows them.
@@ -64,7 +71,7 @@ class CacheWarmerTest {
             long searches = any.getPerfContext().getFromMemtableCount();
             assertThat(get()).containsExactly(1);
             assertThat(any.getPerfContext().getFromMemtableCount()).isEqualTo(searches);
-            assertThat(get()).containsExactly(1);
+            assertThat(database.get(null, TABLE, new byte[] {8})).isNull();
             assertThat(any.getPerfContext().getFromMemtableCount()).isEqualTo(searches + 1);
         }
     }
@@ -159,6 +166,38 @@ class CacheWarmerTest {
         } finally {
             reader.interrupt();
             reader.join();
+        }
+    }
+
+    /** A deleted range empties the cache, so the readers often add the row while it is being written. */
+    @Tag("process")
+    @Test
+    void viewsAndPrefetchesThatOverlapChangesSeeTheirOwnRows() throws Exception {
+        List<Row> range = IntStream.range(0, 100)
+                .mapToObj(key -> new Row(new byte[] {(byte) key}, new byte[] {0}))
+                .toList();
+        ExecutorService readers = Executors.newSingleThreadExecutor();
+        try {
+            for (int round = 0; round < 5_000; round++) {
+                byte[] before = get();
+                ReadOptions view = database.takeSnapshot();
+                Future<?> reading = readers.submit(() -> {
+                    for (int i = 0; i < 20; i++) {
+                        prefetch();
+                        assertThat(database.get(view, TABLE, KEY)).isEqualTo(before);
+                    }
+                });
+                database.write(TABLE, range);
+                database.deleteRange(TABLE, KeyRange.ALL);
+                if (round % 2 == 0) {
+                    put(database, TABLE, round);
+                }
+                reading.get();
+                database.release(view);
+                assertThat(get()).isEqualTo(round % 2 == 0 ? new byte[] {(byte) round} : null);
+            }
+        } finally {
+            readers.shutdownNow();
         }
     }
 

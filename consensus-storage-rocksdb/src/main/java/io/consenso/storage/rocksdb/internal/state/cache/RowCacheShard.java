@@ -1,0 +1,120 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.cache;
+
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A part of the {@link RowCache} with a lock of its own. It decides which rows stay, much like S3-FIFO (Yang et al., SOSP 2023).
+ *
+ * <p>The segments form two queues. New rows enter the <em>probation</em> queue. To make room, the oldest segment of that queue is
+ * emptied: rows that were read again move to the <em>main</em> queue, and the others are dropped. The main queue gives up its
+ * oldest segment in the same way, but only while it has nine tenths of the memory. So a scan, a migration or an import, which
+ * reads each row once, does not push out the rows in frequent use.
+ */
+final class RowCacheShard {
+    private static final int PROBATION_SEGMENTS_MIN = RowSegments.COUNT / 10;
+
+    /**
+     * A row with this score survives the emptying of its segment. One command can read a row three times: to prefetch it, to
+     * get it, and to update its indexes. So a hit in the newest segment scores only 1, and any other hit the full score.
+     */
+    private static final int SURVIVING_SCORE = 3;
+
+    // All fields are guarded by this.
+    private final RowSegments rows;
+    private final ArrayDeque<Integer> probation = new ArrayDeque<>(0);
+    private final ArrayDeque<Integer> main = new ArrayDeque<>(0);
+
+    /** Stays set if an error, such as an overflow of the stack, has interrupted a change. The next call drops all rows. */
+    private boolean isChanging;
+
+    RowCacheShard(int bytes) {
+        rows = new RowSegments(bytes);
+    }
+
+    synchronized @Nullable Row get(RowCache.Key key) {
+        int row = find(key);
+        if (row == RowSegments.NONE) {
+            return null;
+        }
+        int score = rows.score(row);
+        if (score < SURVIVING_SCORE) {
+            rows.setScore(row, RowSegments.segmentOf(row) == probation.getLast() ? score + 1 : SURVIVING_SCORE);
+        }
+        return new Row(key.bytes, rows.value(row));
+    }
+
+    synchronized void offer(RowCache.Key key, byte @Nullable [] value, BooleanSupplier isCurrent) {
+        if (find(key) == RowSegments.NONE && isCurrent.getAsBoolean()) {
+            isChanging = true;
+            add(key, value, 0);
+            isChanging = false;
+        }
+    }
+
+    synchronized void update(RowCache.Key key, byte @Nullable [] value, boolean mayAdd) {
+        int row = find(key);
+        isChanging = true;
+        if (row == RowSegments.NONE) {
+            if (mayAdd && !isFull()) {
+                add(key, value, 0);
+            }
+        } else if (!rows.tryOverwrite(row, value)) {
+            int score = main.contains(RowSegments.segmentOf(row)) ? SURVIVING_SCORE : rows.score(row);
+            rows.remove(row);
+            add(key, value, score);
+        }
+        isChanging = false;
+    }
+
+    synchronized boolean isFull() {
+        return rows.isAllAllocated();
+    }
+
+    synchronized void clear() {
+        rows.free();
+        probation.clear();
+        main.clear();
+        isChanging = false;
+    }
+
+    private int find(RowCache.Key key) {
+        if (isChanging) {
+            clear();
+        }
+        return rows.find(key);
+    }
+
+    private void add(RowCache.Key key, byte @Nullable [] value, int score) {
+        if (rows.accepts(key, value)) {
+            if (probation.isEmpty() || !rows.hasRoom(probation.getLast(), RowSegments.sizeOf(key, value))) {
+                probation.add(isFull() ? evict() : rows.allocate());
+            }
+            rows.setScore(rows.add(probation.getLast(), key, value), score);
+        }
+    }
+
+    /** Returns an empty segment. That takes at most one pass over all rows, because a row that survives loses its score. */
+    private int evict() {
+        while (true) {
+            int victim = (probation.size() > PROBATION_SEGMENTS_MIN ? probation : main).removeFirst();
+            rows.drain(victim, row -> {
+                if (rows.score(row) < SURVIVING_SCORE) {
+                    rows.remove(row);
+                    return;
+                } else if (main.isEmpty() || !rows.hasRoom(main.getLast(), rows.size(row))) {
+                    // The remaining survivors move to the start of their own segment.
+                    main.add(victim);
+                }
+                rows.setScore(rows.move(row, main.getLast()), 0);
+            });
+            if (main.isEmpty() || main.getLast() != victim) {
+                return victim;
+            }
+        }
+    }
+}

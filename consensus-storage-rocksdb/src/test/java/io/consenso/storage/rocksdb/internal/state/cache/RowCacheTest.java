@@ -1,0 +1,163 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.rocksdb.RocksDB;
+
+class RowCacheTest {
+    private static final int MIB = 1 << 20;
+
+    /** About 4,000 of these fit into the cache. */
+    private static final byte[] VALUE = new byte[220];
+
+    private final RowCache cache = new RowCache(MIB);
+
+    @BeforeAll
+    static void loadLibrary() {
+        RocksDB.loadLibrary();
+    }
+
+    @AfterEach
+    void close() {
+        cache.close();
+    }
+
+    private static RowCache.Key key(int number) {
+        return new RowCache.Key(1, ByteBuffer.allocate(4).putInt(number).array());
+    }
+
+    /** Reads like a database does, and returns whether the row was cached. */
+    private boolean read(int number) {
+        boolean isHit = cache.get(key(number)) != null;
+        cache.offer(key(number), VALUE, () -> true);
+        return isHit;
+    }
+
+    private long hits(int from, int until) {
+        return IntStream.range(from, until).filter(this::read).count();
+    }
+
+    @Test
+    void aKnownRowAlwaysHasItsLastValue() {
+        var random = new SplittableRandom(1);
+        Map<Integer, byte[]> model = new HashMap<>();
+        int hits = 0;
+        for (int step = 0; step < 300_000; step++) {
+            int number = random.nextInt(1 + random.nextInt(20_000));
+            if (random.nextInt(4) == 0) {
+                byte[] value = new byte[random.nextInt(random.nextInt(100) == 0 ? 12_000 : 200)];
+                random.nextBytes(value);
+                model.put(number, random.nextInt(8) == 0 ? null : value);
+                cache.update(key(number), model.get(number), random.nextBoolean());
+                continue;
+            }
+            Row row = cache.get(key(number));
+            if (row == null) {
+                cache.offer(key(number), model.get(number), () -> true);
+            } else {
+                hits++;
+                assertThat(row.value).isEqualTo(model.get(number));
+            }
+        }
+        assertThat(hits).isBetween(50_000, 200_000);
+    }
+
+    @Test
+    void rowsThatFitStayAllCached() {
+        assertThat(hits(0, 3_500)).isZero();
+        assertThat(hits(0, 3_500)).isEqualTo(3_500);
+    }
+
+    @Test
+    void neitherAScanNorAnImportPushesHotRowsOut() {
+        for (int round = 0; round < 4; round++) {
+            hits(0, 2_000);
+        }
+
+        for (int number = 10_000; number < 60_000; number++) {
+            // A prefetch, a get and a put of an indexed row.
+            read(number);
+            read(number);
+            read(number);
+            cache.update(key(number), VALUE, true);
+            cache.update(key(-number), VALUE, true);
+        }
+
+        assertThat(hits(0, 2_000)).isEqualTo(2_000);
+    }
+
+    @Test
+    void newHotRowsReplaceFormerOnes() {
+        var random = new SplittableRandom(1);
+        random.ints(30_000, 0, 3_000).forEach(this::read);
+        random.ints(100_000, 10_000, 13_000).forEach(this::read);
+
+        assertThat(hits(10_000, 13_000)).isGreaterThan(2_900);
+    }
+
+    @Test
+    void aRowThatIsNotConfirmedIsNotAdded() {
+        cache.offer(key(1), VALUE, () -> false);
+
+        assertThat(cache.get(key(1))).isNull();
+    }
+
+    @Test
+    void itTakesNoDirectMemoryOfTheJvm() {
+        long before = directBytes();
+        hits(0, 10_000);
+
+        assertThat(cache.isFull(key(0))).isTrue();
+        assertThat(directBytes() - before).isLessThan(MIB / 2);
+    }
+
+    private static long directBytes() {
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
+    }
+
+    @Test
+    void theAdviceNeedsManyRecentMissesThatMoreMemoryWouldAvoid() {
+        var clock = new AtomicLong();
+        var statistics = new RowCacheStatistics(clock::get);
+        count(statistics, 0, false);
+        assertThat(statistics.advice()).as("a cache that has room").isEmpty();
+
+        count(statistics, 20, true);
+        assertThat(statistics.advice()).as("a small share").isEmpty();
+
+        count(statistics, 1, true);
+        assertThat(statistics.advice().orElseThrow()).contains("50 % of the reads", "stateMemoryBytes");
+
+        clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        assertThat(statistics.advice()).as("an idle state").isEmpty();
+        count(statistics, 0, true);
+        assertThat(statistics.advice()).as("a low rate").isEmpty();
+        assertThat(statistics.hits()).isEqualTo(21 * 30_000);
+        assertThat(statistics.misses()).isEqualTo(4 * 30_000);
+    }
+
+    private static void count(RowCacheStatistics statistics, int hitsPerMiss, boolean lacksRoom) {
+        for (int miss = 0; miss < 30_000; miss++) {
+            IntStream.range(0, hitsPerMiss).forEach(hit -> statistics.hit());
+            statistics.miss(lacksRoom);
+        }
+    }
+}
