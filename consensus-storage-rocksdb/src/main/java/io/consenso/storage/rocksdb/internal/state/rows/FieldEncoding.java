@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.rows;
 
+import java.nio.charset.StandardCharsets;
 import io.consenso.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -142,7 +143,13 @@ public record FieldEncoding(
 
     /** Encodes each char alone (CESU-8). UTF-8 would lose single surrogates, and sort pairs unlike {@link String}. */
     private static void writeText(String text, ByteArrayOutputStream out) {
-        for (int i = 0; i < text.length(); i++) {
+        // Each call of the stream takes a lock, so write the ASCII characters at the start in one piece.
+        int plain = 0;
+        while (plain < text.length() && text.charAt(plain) > 0 && text.charAt(plain) < 0x80) {
+            plain++;
+        }
+        out.write(text.getBytes(StandardCharsets.ISO_8859_1), 0, plain);
+        for (int i = plain; i < text.length(); i++) {
             char next = text.charAt(i);
             if (next < 0x80) {
                 writeEscaped(next, out);
