@@ -36,7 +36,8 @@ public interface DiskState {
 
     /**
      * May begin in the background what {@link #capture} would wait for, such as a flush. If it returns true, the replica
-     * applies commands for another quarter of a second before it captures, unless it is closing.
+     * applies commands for another quarter of a second before it captures, unless it is closing. While a {@code
+     * RocksStateMachine} is still flushing, the replica repeats this call and the wait a few times.
      */
     default boolean prepareCapture() throws IOException {
         return false;

@@ -55,6 +55,11 @@ public interface ReservedRows {
      */
     List<Map.Entry<byte[], byte[]>> readAppended(Family family, byte[] from, int bytes);
 
+    /** Returns whether the database is moving rows from memory to files. A capture would have to wait for that. */
+    default boolean isFlushing() {
+        return false;
+    }
+
     /** Returns the idempotency keys. The result is valid until the state is opened again. */
     ExpiringKeys idempotencyKeys();
 

@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +52,6 @@ final class StateCapture implements StatePart {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.StateCapture");
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long RECHECK_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long PREPARATION_NANOS = Duration.ofMillis(250).toNanos();
 
     /** A seal can stay out until the next command: if disks are full, or the leader has started from a snapshot. */
     private static final long SEAL_WAIT_NANOS = Duration.ofSeconds(30).toNanos();
@@ -65,6 +63,7 @@ final class StateCapture implements StatePart {
     private final ReplicatedState machine;
     private final IntactSnapshots store;
     private final Optional<LiveDirectory> live;
+    private final Optional<CapturePreparation> preparation;
     private final StateRestore apply;
     private final AppliedState.Watch watch;
     private final CurrentEngine<?> current;
@@ -80,7 +79,6 @@ final class StateCapture implements StatePart {
     private Optional<Membership> members = Optional.empty();
 
     private long timerAtNanos = Long.MAX_VALUE;
-    private OptionalLong preparedAtNanos = OptionalLong.empty();
 
     // The number of changes of the state in the snapshot that began last, and in the newest stored one.
     private long capturedChanges;
@@ -116,6 +114,7 @@ final class StateCapture implements StatePart {
         machine = apply.replication().state();
         store = snapshots.store();
         live = store.live();
+        preparation = live.map(files -> new CapturePreparation(host, apply, files, this::captureIfDue));
         history = new SnapshotHistory(context.options(), host.nanoTime());
         hasFounders = loop.setup().founders().isPresent();
         loop.setup().founders().ifPresent(founders -> history.shiftAmong(founders, context.self()));
@@ -225,7 +224,8 @@ final class StateCapture implements StatePart {
                 last.end();
             }
         } else if (decision != Decision.SKIP) {
-            if (decision == Decision.BEGIN && isPrepared(host.nanoTime())) {
+            if (decision == Decision.BEGIN
+                    && preparation.map(CapturePreparation::isDone).orElse(true)) {
                 warnIfPeerMissesLog();
                 capture(reason, is(Fact.PEER_CATCHES_UP));
             }
@@ -254,15 +254,6 @@ final class StateCapture implements StatePart {
             context.problems().report(HealthProblems.Kind.PEER_MISSES_LOG, null, text, snapshots.server()::isServing);
             LOG.warn("{}: {}", context.name(), text);
         }
-    }
-
-    /** Gives a state in files the time to prepare, because commands wait while it is captured. */
-    private boolean isPrepared(long now) {
-        if (preparedAtNanos.isEmpty() && live.isPresent() && live.get().prepareCapture(apply.version())) {
-            preparedAtNanos = OptionalLong.of(now + PREPARATION_NANOS);
-            lane.after(PREPARATION_NANOS, this::captureIfDue);
-        }
-        return now >= preparedAtNanos.orElse(now);
     }
 
     /** Starts the timer for the next snapshot, or for another decision if one is due but must wait. */
@@ -305,7 +296,7 @@ final class StateCapture implements StatePart {
         LogRetention kept = history.begin(reason, at, isServed, host.nanoTime());
         List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
         checkpoints.clear();
-        preparedAtNanos = OptionalLong.empty();
+        preparation.ifPresent(CapturePreparation::reset);
         lateIndex = 0;
         capturedChanges = apply.changes();
         SnapshotHeader fields;

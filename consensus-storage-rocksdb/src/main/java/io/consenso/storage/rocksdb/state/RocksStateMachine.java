@@ -194,8 +194,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
      * 1 MiB. Otherwise it shares {@code RocksOptions.stateMemoryBytes} with the others of its node. The write batch takes
      * a 32nd of the size in the heap, but at most 4 MiB.
      *
-     * <p>A snapshot flushes the memtables. Commands run during the first quarter of a second, so larger memtables can
-     * cause a pause.
+     * <p>A snapshot flushes the memtables. Commands run during the first 1.5 s of that, so larger memtables can cause a
+     * pause.
      */
     protected long memoryBytes() {
         return 128 << 20;

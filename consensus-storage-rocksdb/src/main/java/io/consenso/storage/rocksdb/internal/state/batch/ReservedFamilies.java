@@ -107,6 +107,11 @@ public final class ReservedFamilies implements ReservedRows {
     }
 
     @Override
+    public boolean isFlushing() {
+        return database.get().filter(StateDatabase::isFlushing).isPresent();
+    }
+
+    @Override
     public ExpiringKeys idempotencyKeys() {
         return keys.get();
     }

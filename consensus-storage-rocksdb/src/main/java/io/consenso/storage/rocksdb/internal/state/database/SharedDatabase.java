@@ -110,6 +110,10 @@ final class SharedDatabase implements MetricSource {
         return found;
     }
 
+    boolean isFlushing() {
+        return call(this::memtables, List.<Memtable>of()).stream().anyMatch(memtable -> memtable.flushingBytes() > 0);
+    }
+
     /** A table can be tuned to keep full memtables until it has several. */
     private boolean isFlushing(ColumnFamilyHandle family) throws RocksDBException {
         return db.getLongProperty(family, "rocksdb.mem-table-flush-pending") > 0

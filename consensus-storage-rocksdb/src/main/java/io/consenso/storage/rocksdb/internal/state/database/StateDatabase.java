@@ -435,6 +435,11 @@ public final class StateDatabase {
                 });
     }
 
+    /** Returns whether a flush is running or requested. */
+    public boolean isFlushing() {
+        return families.shared().isFlushing();
+    }
+
     private void flush() throws RocksDBException {
         try (var flush = new FlushOptions()) {
             db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true), families.handles());
