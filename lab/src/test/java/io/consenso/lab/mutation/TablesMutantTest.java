@@ -86,7 +86,7 @@ class TablesMutantTest {
                     ""),
             ofCache(
                     "cache-survives-migration",
-                    "A table that a migration has replaced has no cached rows.",
+                    "The rows that a migration builds are cached apart from those that they replace.",
                     "return tables.computeIfAbsent(family.getID(), id -> cache.newTable());",
                     byName("converted")),
             ofCache(
@@ -131,19 +131,16 @@ class TablesMutantTest {
                 .foundBy("io.consenso.tests.runtime.files.RowCacheModelTest#withALargeCache");
     }
 
-    /** Returns code that keeps the cached rows of a table under its name, whichever column family has that name now. */
+    /** Returns code with which all column families of a table use the cached rows of the first one. */
     private static String byName(String table) {
         return """
+            int key = family.getID();
             try {
-                String name = new String(family.getName(), java.nio.charset.StandardCharsets.UTF_8);
-                if (ColumnFamilies.tableOf(name).equals("%s")) {
-                    tables.putIfAbsent(-1, (long) family.getID());
-                    if (tables.get(-1) != family.getID()) {
-                        tables.putIfAbsent(family.getID(), tables.getOrDefault(tables.get(-1).intValue(), -1L));
-                    }
+                if (new String(family.getName(), java.nio.charset.StandardCharsets.UTF_8).startsWith("%s")) {
+                    key = tables.computeIfAbsent(-1, first -> (long) family.getID()).intValue();
                 }
             } catch (RocksDBException e) {}
-            return tables.computeIfAbsent(family.getID(), id -> cache.newTable());""".formatted(table);
+            return tables.computeIfAbsent(key, id -> cache.newTable());""".formatted(table);
     }
 
     /** Returns a bug with which the writes below one method do not reach the cache. */
