@@ -24,10 +24,10 @@
  * moves entries to RocksDB. On the heap, it uses about 30 bytes for each write of a group in the journal. With many
  * busy groups, that is 30 MB.
  *
- * <p>The states in RocksDB share {@code stateMemoryBytes}. Their memtables take up to three eighths of it, and half as
- * much again while they are flushed; the cache has the rest. One state has at most 32 MiB of memtables. With many
- * threads, the allocator of glibc can keep about as much again as free memory. Beside its tables, each state has about
- * seven open files. Prefetched rows take up to 4 MiB of the heap for the whole node.
+ * <p>The states in RocksDB share {@code stateMemoryBytes}. The row cache takes a quarter of the first 112 MiB and two thirds of
+ * the rest, but nothing if there are less than 2 MiB. The memtables take up to half of what remains, and half as much again while
+ * they are flushed. The block cache has the rest. One state has at most 32 MiB of memtables. With many threads, the allocator of
+ * glibc can keep about as much again as free memory. Beside its tables, each state has about seven open files.
  */
 @NullMarked
 package io.consenso.storage.rocksdb;

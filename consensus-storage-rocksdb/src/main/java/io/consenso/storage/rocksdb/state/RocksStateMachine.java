@@ -190,7 +190,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     /**
-     * Override this method to give the state machine native memory of its own for the cache and the memtables; at least
+     * Override this method to give the state machine native memory of its own for the caches and the memtables; at least
      * 1 MiB. Otherwise it shares {@code RocksOptions.stateMemoryBytes} with the others of its node. The write batch takes
      * a 32nd of the size in the heap, but at most 4 MiB.
      *
