@@ -246,7 +246,7 @@ class TablesMutantTest {
         /** The members have no row cache, a tiny one or a large one. */
         @Override
         protected long memoryBytes() {
-            return List.of(1, 2, 128).get(start % 3) << 20;
+            return List.of(1L, 2L, 128L).get(start % 3) << 20;
         }
 
         @Override

@@ -119,7 +119,7 @@ record HealthCheck(
         parts.features.clocks.advice().text().ifPresent(found::add);
         parts.features.migrations.advice().ifPresent(found::add);
         parts.features.effects.consumers().advice().ifPresent(found::add);
-        // Both name the same option, and waits for the disk matter more.
+        // Both advise more stateMemoryBytes, so one is enough. Waits for the disk matter more.
         parts.features.prefetch.advice().or(metrics::advice).ifPresent(found::add);
         parts.features.archiver().flatMap(Archiver::advice).ifPresent(found::add);
     }

@@ -51,7 +51,7 @@ final class CapturePreparation {
         return false;
     }
 
-    /** A simulation must not depend on the real disk, or a seed would not repeat. */
+    /** A {@link SlowDiskHost} is simulated, and must not depend on the real disk, or a seed would not repeat. */
     private boolean isFlushing() {
         return !(host instanceof SlowDiskHost)
                 && apply.replication()

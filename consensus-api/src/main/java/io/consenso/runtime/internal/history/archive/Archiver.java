@@ -375,6 +375,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     }
 
     /** Returns what an operator should know. Any thread. */
+    @Override
     public Optional<String> advice() {
         long now = host.nanoTime();
         List<String> texts = new ArrayList<>();

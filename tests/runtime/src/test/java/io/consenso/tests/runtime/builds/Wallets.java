@@ -145,7 +145,7 @@ final class Wallets {
 
         @Override
         protected long memoryBytes() {
-            return 1 << 20;
+            return 2 << 20;
         }
 
         @Override

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -59,12 +60,12 @@ class RowCacheModelTest {
     private SplittableRandom random = new SplittableRandom(0);
 
     /** The rows of each table. */
-    private List<TreeMap<Integer, String>> model = List.of();
+    private List<NavigableMap<Integer, String>> model = List.of();
 
-    private record OldView(TableView view, List<TreeMap<Integer, String>> rows) {}
+    private record OldView(TableView view, List<NavigableMap<Integer, String>> rows) {}
 
     /** A capture and a stream of the same state. */
-    private record Saved(Path files, byte[] stream, List<TreeMap<Integer, String>> rows) {}
+    private record Saved(Path files, Bytes stream, List<NavigableMap<Integer, String>> rows) {}
 
     /** It shares the default memory. */
     private static class Scripted extends RocksStateMachine<Bytes, Bytes, Bytes, Bytes> implements AutoCloseable {
@@ -126,6 +127,15 @@ class RowCacheModelTest {
         }
     }
 
+    @Test
+    void memoryWithoutALimitIsAccepted() throws IOException {
+        try (Scripted machine = withMemory(Long.MAX_VALUE)) {
+            machine.open(newDirectory());
+            machine.run(tables -> tables.put(DROPPED, 1, "one"));
+            machine.run(tables -> assertThat(tables.get(DROPPED, 1)).contains("one"));
+        }
+    }
+
     /** Runs all seeds, and returns the share of the reads since the last start that hit the cache. */
     private double hitShare(Scripted machine) throws IOException {
         try (machine) {
@@ -156,7 +166,7 @@ class RowCacheModelTest {
                 open(machine, saved.files());
             }
             if (step > 1) {
-                machine.restore(new ByteArrayInputStream(saved.stream()));
+                machine.restore(new ByteArrayInputStream(saved.stream().toArray()));
             }
             compareAll(machine);
         }
@@ -184,7 +194,7 @@ class RowCacheModelTest {
         TableView view = machine.view(1);
         assertThat(view.writeTo(stream)).isTrue();
         view.release();
-        return new Saved(files, stream.toByteArray(), copy(model));
+        return new Saved(files, Bytes.wrap(stream.toByteArray()), copy(model));
     }
 
     private void steps(Scripted machine, int count) {
@@ -192,7 +202,7 @@ class RowCacheModelTest {
             if (random.nextInt(4) > 0) {
                 machine.run(this::change);
             } else {
-                List<TreeMap<Integer, String>> before = copy(model);
+                List<NavigableMap<Integer, String>> before = copy(model);
                 assertThatThrownBy(() -> machine.run(tables -> {
                             change(tables);
                             throw new ConsensusException.Rejected("no");
@@ -246,23 +256,24 @@ class RowCacheModelTest {
         }
     }
 
-    private TreeMap<Integer, String> rowsOf(Table<Integer, String> table) {
+    private NavigableMap<Integer, String> rowsOf(Table<Integer, String> table) {
         return model.get(TABLES.indexOf(table));
     }
 
-    private static List<TreeMap<Integer, String>> copy(List<TreeMap<Integer, String>> rows) {
-        return rows.stream().map(TreeMap::new).toList();
+    private static List<NavigableMap<Integer, String>> copy(List<NavigableMap<Integer, String>> rows) {
+        return rows.stream().<NavigableMap<Integer, String>>map(TreeMap::new).toList();
     }
 
     private void compareAll(Scripted machine) {
         machine.run(tables -> compare(tables, model, 0, 1));
     }
 
-    private void compareSome(TableReader tables, List<TreeMap<Integer, String>> expected) {
+    private void compareSome(TableReader tables, List<NavigableMap<Integer, String>> expected) {
         compare(tables, expected, random.nextInt(2), 20);
     }
 
-    private static void compare(TableReader tables, List<TreeMap<Integer, String>> expected, int first, int stride) {
+    private static void compare(
+            TableReader tables, List<NavigableMap<Integer, String>> expected, int first, int stride) {
         for (int table = 0; table < TABLES.size(); table++) {
             for (int key = first; key < KEYS; key += stride) {
                 assertThat(tables.get(TABLES.get(table), key).orElse(null))

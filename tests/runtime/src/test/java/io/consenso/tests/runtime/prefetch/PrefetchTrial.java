@@ -28,7 +28,7 @@ final class PrefetchTrial {
         Trial<Catalog> trial = Trial.of(protocol.engine(Protocol.ELECTION_TIMEOUT), () -> {
                     var catalog = new Catalog();
                     // The members have no row cache, a tiny one or a large one.
-                    catalog.memoryBytes = List.of(1, 2, 64).get(starts.getAndIncrement() % 3) << 20;
+                    catalog.memoryBytes = List.of(1L, 2L, 64L).get(starts.getAndIncrement() % 3) << 20;
                     catalog.hint = (command, rows) -> {
                         hints.incrementAndGet();
                         Catalog.nameRows(command, rows);

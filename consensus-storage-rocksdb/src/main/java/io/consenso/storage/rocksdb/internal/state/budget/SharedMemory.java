@@ -21,7 +21,10 @@ public final class SharedMemory {
 
     private static final int SHARD_BITS_MAX = 6;
 
-    /** Up to this size, RocksDB needs most of the memory for memtables, filters and indexes. */
+    /**
+     * Up to this size, RocksDB needs most of the memory for memtables, filters and indexes, so rows get only a quarter. They get
+     * two thirds of the rest.
+     */
     private static final long SMALL_BYTES = 112 * MIB;
 
     private final long bytes;
@@ -42,7 +45,8 @@ public final class SharedMemory {
     /** @param bytesOfOne the part for the memtables of one database */
     public SharedMemory(long bytes, long bytesOfOne) {
         this.bytes = bytes;
-        rowBytes = bytes < 2 * MIB ? 0 : Math.min(bytes, SMALL_BYTES) / 4 + Math.max(0, bytes - SMALL_BYTES) / 3 * 2;
+        long share = Math.min(bytes, SMALL_BYTES) / 4 + Math.max(0, bytes - SMALL_BYTES) / 3 * 2;
+        rowBytes = bytes < 2 * MIB ? 0 : Math.min(share, RowCache.BYTES_MAX);
         // A capture flushes the memtables while commands wait, so they stay small.
         memtableBytesOfOne = Math.min(bytesOfOne, 32 * MIB);
         memtables = new MemtableLimit(Math.min(bytes / 8 * 3, (bytes - rowBytes) / 2), memtableBytesOfOne);

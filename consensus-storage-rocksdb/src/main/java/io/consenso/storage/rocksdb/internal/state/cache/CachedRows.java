@@ -70,7 +70,7 @@ public final class CachedRows {
             return row.value;
         }
         byte[] value = read.run();
-        statistics.miss(row == null && value != null && cache.isFull(cached));
+        statistics.miss(row == null && cache.isSampledAndDropped(cached));
         cache.offer(cached, value, () -> isUnchangedSince(cached, sequence));
         return value;
     }
@@ -80,7 +80,7 @@ public final class CachedRows {
     }
 
     private static int stripeOf(RowCache.Key key) {
-        return (int) key.hash & (STRIPES - 1);
+        return (int) (key.hash >>> Integer.SIZE) & (STRIPES - 1);
     }
 
     private long tableOf(ColumnFamilyHandle family) {
@@ -88,9 +88,10 @@ public final class CachedRows {
     }
 
     /**
-     * Takes rows that are about to be written in one batch. If that write fails, the caller must repeat it or close the database.
+     * Takes rows that are about to be written in one batch. If that write fails, the cache is ahead of RocksDB, so the
+     * caller must repeat it or close the database.
      *
-     * @param areLikelyRead whether rows that are not cached should enter free memory
+     * @param areLikelyRead whether rows that are not cached should be added
      */
     public void beforeWrite(ColumnFamilyHandle family, List<Row> rows, boolean areLikelyRead) {
         long table = tableOf(family);

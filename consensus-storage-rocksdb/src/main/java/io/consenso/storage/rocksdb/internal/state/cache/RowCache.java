@@ -13,8 +13,14 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RowCache implements AutoCloseable {
-    /** A larger row is never cached. The limit is lower in a cache below 8 MiB. */
+    /** A larger row is never cached. Depending on the size of the cache, the limit can be lower. */
     public static final int ROW_BYTES_MAX = RowSegments.SEGMENT_BYTES_MAX / 4;
+
+    /** Each shard takes some heap even while it is empty, so there is a limit. */
+    public static final long BYTES_MAX = 64L << 30;
+
+    /** Of so many keys, the cache remembers one after it has dropped its row. */
+    static final int SAMPLING = 256;
 
     private static final long SHARD_BYTES_MAX = (long) RowSegments.COUNT * RowSegments.SEGMENT_BYTES_MAX;
 
@@ -70,15 +76,15 @@ public final class RowCache implements AutoCloseable {
     /**
      * Replaces the row of a known key.
      *
-     * @param mayAdd whether to add an unknown key. Even then it is added only until the cache is full
+     * @param mayAdd whether to add an unknown key
      */
     void update(Key key, byte @Nullable [] value, boolean mayAdd) {
         shardOf(key).update(key, value, mayAdd);
     }
 
-    /** Returns whether adding this key would push out other rows. */
-    boolean isFull(Key key) {
-        return shardOf(key).isFull();
+    /** Returns whether the key is in the {@linkplain #SAMPLING sample}, and its row was lately dropped for lack of room. */
+    boolean isSampledAndDropped(Key key) {
+        return (int) key.hash % SAMPLING == 0 && shardOf(key).hasDropped((int) key.hash);
     }
 
     private RowCacheShard shardOf(Key key) {
@@ -89,7 +95,7 @@ public final class RowCache implements AutoCloseable {
     @Override
     public void close() {
         for (RowCacheShard shard : shards) {
-            shard.clear();
+            shard.free();
         }
     }
 }

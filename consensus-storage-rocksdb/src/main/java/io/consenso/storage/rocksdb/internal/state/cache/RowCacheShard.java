@@ -20,14 +20,20 @@ final class RowCacheShard {
 
     /**
      * A row with this score survives the emptying of its segment. One command can read a row three times: to prefetch it, to
-     * get it, and to update its indexes. So a hit in the newest segment scores only 1, and any other hit the full score.
+     * get it, and to update its indexes. A row in the newest segment has only just arrived, so a hit there is probably such a
+     * repetition, and scores only 1. Any other hit gives the full score.
      */
     private static final int SURVIVING_SCORE = 3;
+
+    private static final int DROPPED_SLOTS = 1_024;
 
     // All fields are guarded by this.
     private final RowSegments rows;
     private final ArrayDeque<Integer> probation = new ArrayDeque<>(0);
     private final ArrayDeque<Integer> main = new ArrayDeque<>(0);
+
+    /** The hashes of a sample of the dropped rows, about seven times as many as fit. Empty until a row is dropped. */
+    private int[] dropped = {};
 
     /** Stays set if an error, such as an overflow of the stack, has interrupted a change. The next call drops all rows. */
     private boolean isChanging;
@@ -60,7 +66,7 @@ final class RowCacheShard {
         int row = find(key);
         isChanging = true;
         if (row == RowSegments.NONE) {
-            if (mayAdd && !isFull()) {
+            if (mayAdd) {
                 add(key, value, 0);
             }
         } else if (!rows.tryOverwrite(row, value)) {
@@ -71,12 +77,21 @@ final class RowCacheShard {
         isChanging = false;
     }
 
-    synchronized boolean isFull() {
-        return rows.isAllAllocated();
+    synchronized boolean hasDropped(int hash) {
+        return dropped.length > 0 && dropped[slotOf(hash)] == hash;
     }
 
-    synchronized void clear() {
+    private static int slotOf(int hash) {
+        return Math.floorMod(hash / RowCache.SAMPLING, DROPPED_SLOTS);
+    }
+
+    synchronized void free() {
+        clear();
         rows.free();
+    }
+
+    private void clear() {
+        rows.clear();
         probation.clear();
         main.clear();
         isChanging = false;
@@ -92,7 +107,7 @@ final class RowCacheShard {
     private void add(RowCache.Key key, byte @Nullable [] value, int score) {
         if (rows.accepts(key, value)) {
             if (probation.isEmpty() || !rows.hasRoom(probation.getLast(), RowSegments.sizeOf(key, value))) {
-                probation.add(isFull() ? evict() : rows.allocate());
+                probation.add(rows.hasUnusedSegment() ? rows.takeUnusedSegment() : evict());
             }
             rows.setScore(rows.add(probation.getLast(), key, value), score);
         }
@@ -104,10 +119,10 @@ final class RowCacheShard {
             int victim = (probation.size() > PROBATION_SEGMENTS_MIN ? probation : main).removeFirst();
             rows.drain(victim, row -> {
                 if (rows.score(row) < SURVIVING_SCORE) {
-                    rows.remove(row);
+                    drop(row);
                     return;
                 } else if (main.isEmpty() || !rows.hasRoom(main.getLast(), rows.size(row))) {
-                    // The remaining survivors move to the start of their own segment.
+                    // The victim counts as empty, so it can take its own remaining survivors.
                     main.add(victim);
                 }
                 rows.setScore(rows.move(row, main.getLast()), 0);
@@ -116,5 +131,14 @@ final class RowCacheShard {
                 return victim;
             }
         }
+    }
+
+    private void drop(int row) {
+        int hash = rows.hash(row);
+        if (hash % RowCache.SAMPLING == 0) {
+            dropped = dropped.length > 0 ? dropped : new int[DROPPED_SLOTS];
+            dropped[slotOf(hash)] = hash;
+        }
+        rows.remove(row);
     }
 }

@@ -10,20 +10,20 @@ import java.util.function.LongSupplier;
 
 /** Counts the hits and misses of one database in the {@link RowCache}, and finds out whether a larger one would help. Thread-safe. */
 public final class RowCacheStatistics {
-    // More memory would help if so many reads lack room within this time, and if they are at least a tenth of all
-    // reads.
-    private static final int WINDOW_READS = 30_000;
+    // A miss is avoidable if the cache had the row, but has dropped it. More memory would help if there are so many
+    // avoidable misses within this time, and if they are at least a tenth of all reads.
+    private static final int WINDOW_READS = 128 * RowCache.SAMPLING;
     private static final long WINDOW_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final LongSupplier clock;
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
-    private final AtomicLong missesWithoutRoom = new AtomicLong();
+    private final AtomicLong avoidableMisses = new AtomicLong();
 
     // The end of the last window. Guarded by this.
     private long endNanos;
     private long readsAtEnd;
-    private long percentWithoutRoom;
+    private long avoidablePercent;
 
     /** @param clock returns nanoseconds */
     RowCacheStatistics(LongSupplier clock) {
@@ -35,10 +35,10 @@ public final class RowCacheStatistics {
         hits.increment();
     }
 
-    /** @param lacksRoom whether the row exists and the cache is full. Other misses would also occur in a larger cache */
-    void miss(boolean lacksRoom) {
+    /** @param isAvoidable true only for a {@linkplain RowCache#SAMPLING sample} of the avoidable misses */
+    void miss(boolean isAvoidable) {
         misses.increment();
-        if (lacksRoom && missesWithoutRoom.incrementAndGet() % WINDOW_READS == 0) {
+        if (isAvoidable && avoidableMisses.addAndGet(RowCache.SAMPLING) % WINDOW_READS == 0) {
             endWindow();
         }
     }
@@ -46,7 +46,7 @@ public final class RowCacheStatistics {
     private synchronized void endWindow() {
         long now = clock.getAsLong();
         long reads = hits.sum() + misses.sum();
-        percentWithoutRoom =
+        avoidablePercent =
                 now - endNanos > WINDOW_NANOS ? 0 : 100L * WINDOW_READS / Math.max(WINDOW_READS, reads - readsAtEnd);
         endNanos = now;
         readsAtEnd = reads;
@@ -62,10 +62,11 @@ public final class RowCacheStatistics {
 
     /** Returns a sentence for the status, while more memory would help. */
     public synchronized Optional<String> advice() {
-        return percentWithoutRoom < 10 || clock.getAsLong() - endNanos > WINDOW_NANOS
+        return avoidablePercent < 10 || clock.getAsLong() - endNanos > WINDOW_NANOS
                 ? Optional.empty()
                 : Optional.of(
-                        "the row cache is full, and " + percentWithoutRoom + " % of the reads miss it: more"
+                        "the row cache is full, and about " + avoidablePercent
+                                + " % of the reads need a row that it has dropped: more"
                                 + " stateMemoryBytes (or memoryBytes(), if the state machine overrides it) would save CPU time");
     }
 }

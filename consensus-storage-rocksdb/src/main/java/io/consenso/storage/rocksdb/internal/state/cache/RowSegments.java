@@ -3,21 +3,18 @@
 package io.consenso.storage.rocksdb.internal.state.cache;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.DirectSlice;
 
 /**
  * A hash table with chaining, in segments of native memory. Segment 0 has the buckets. Each other one has rows, one behind the
  * other: a header, the key and the value. An <em>address</em> combines the number of a segment with an offset in it. Not
  * thread-safe.
  *
- * <p>RocksDB allocates the segments, as copies of a string. Memory of the JVM would count against its limit on the heap or on
- * direct buffers, which applications have chosen without this cache in mind.
+ * <p>A large cache has thousands of these tables, and a small state spreads its rows over all of them. So the buckets and the
+ * first segment with rows begin small, and grow.
  */
 final class RowSegments {
     static final int COUNT = 32;
@@ -27,9 +24,8 @@ final class RowSegments {
     /** The address of no row. */
     static final int NONE = 0;
 
-    // The offsets of the fields of a header. A row begins with the address of the next one in its chain, and a bucket
-    // is
-    // only such an address. So the code can treat both as a link.
+    // The offsets of the fields of a header. A row begins with the address of the next one in its chain.
+    // A bucket is only such an address, so the code can treat both as a link.
     private static final int HASH = 4;
     private static final int TABLE = 8;
     private static final int KEY_LENGTH = 16;
@@ -44,12 +40,17 @@ final class RowSegments {
     /** Keeps lookups quick even if many keys have the same hash. */
     private static final int CHAIN_ROWS_MAX = 24;
 
+    private static final int FIRST_BUCKETS = 64;
+
     private final int segmentBytes;
-    private final List<DirectSlice> owners = new ArrayList<>();
-    private final ByteBuffer[] segments = new ByteBuffer[COUNT];
+    private final @Nullable NativeBytes[] segments = new NativeBytes[COUNT];
 
     /** For each segment, how many of its bytes have rows. */
     private final int[] ends = new int[COUNT];
+
+    private int lastSegment;
+    private int buckets;
+    private int rowCount;
 
     RowSegments(int bytes) {
         segmentBytes = bytes / COUNT / Long.BYTES * Long.BYTES;
@@ -64,7 +65,7 @@ final class RowSegments {
     }
 
     private ByteBuffer bytesAt(int address) {
-        return segments[segmentOf(address)];
+        return Objects.requireNonNull(segments[segmentOf(address)]).buffer();
     }
 
     /** Returns the bytes that a row would take. The padding lets most values grow by a few digits in their place. */
@@ -84,31 +85,58 @@ final class RowSegments {
         return length < CHAIN_ROWS_MAX;
     }
 
-    boolean isAllAllocated() {
-        return owners.size() == COUNT;
+    boolean hasUnusedSegment() {
+        return lastSegment < COUNT - 1;
     }
 
-    /** Returns the number of a new segment for rows. */
-    int allocate() {
-        if (owners.isEmpty()) {
-            newSegment().put(0, new byte[segmentBytes]);
-        }
-        newSegment();
-        return owners.size() - 1;
+    /** Returns the number of a segment that was not used yet. */
+    int takeUnusedSegment() {
+        return ++lastSegment;
     }
 
-    private ByteBuffer newSegment() {
-        var owner = new DirectSlice(" ".repeat(segmentBytes));
-        owners.add(owner);
-        return segments[owners.size() - 1] = owner.data().order(ByteOrder.nativeOrder());
-    }
-
-    /** Drops all rows, and frees the segments. */
-    void free() {
-        Arrays.fill(segments, null);
+    /** Drops all rows, even if the table is inconsistent. The memory is used again. */
+    void clear() {
         Arrays.fill(ends, 0);
-        owners.forEach(DirectSlice::close);
-        owners.clear();
+        lastSegment = 0;
+        buckets = 0;
+        rowCount = 0;
+    }
+
+    /** Frees the memory of an empty table. */
+    void free() {
+        for (int segment = 0; segment < COUNT; segment++) {
+            replace(segment, null);
+        }
+    }
+
+    private void replace(int segment, @Nullable NativeBytes next) {
+        NativeBytes former = segments[segment];
+        segments[segment] = next;
+        if (former != null) {
+            former.free();
+        }
+    }
+
+    /** Gives a segment memory for at least so many bytes, and keeps its rows. */
+    private void grow(int segment, int bytes) {
+        NativeBytes former = segments[segment];
+        if (former == null || former.buffer().capacity() < bytes) {
+            var next = NativeBytes.allocate(segment > 1 ? segmentBytes : Math.min(segmentBytes, 2 * bytes));
+            if (former != null) {
+                next.buffer().put(0, former.buffer(), 0, ends[segment]);
+            }
+            replace(segment, next);
+        }
+    }
+
+    /** Doubles the buckets, and links all rows anew. */
+    private void rehash() {
+        buckets = Math.min(segmentBytes / Integer.BYTES, Math.max(FIRST_BUCKETS, 2 * buckets));
+        grow(0, buckets * Integer.BYTES);
+        bytesAt(0).put(0, new byte[buckets * Integer.BYTES]);
+        for (int segment = 1; segment <= lastSegment; segment++) {
+            forEachRow(segment, ends[segment], this::link);
+        }
     }
 
     /** Returns the address of the row with this key, or {@link #NONE}. */
@@ -121,11 +149,11 @@ final class RowSegments {
     }
 
     private int firstInChain(RowCache.Key key) {
-        return owners.isEmpty() ? NONE : next(bucketOf((int) key.hash));
+        return buckets == 0 ? NONE : next(bucketOf((int) key.hash));
     }
 
     private int bucketOf(int hash) {
-        return (int) ((Integer.toUnsignedLong(hash) * (segmentBytes / Integer.BYTES)) >>> Integer.SIZE) * Integer.BYTES;
+        return (int) ((Integer.toUnsignedLong(hash) * buckets) >>> Integer.SIZE) * Integer.BYTES;
     }
 
     private int next(int link) {
@@ -136,7 +164,8 @@ final class RowSegments {
         bytesAt(link).putInt(offsetOf(link), row);
     }
 
-    private int hash(int row) {
+    /** Returns the lower half of the hash of the key. */
+    int hash(int row) {
         return bytesAt(row).getInt(offsetOf(row) + HASH);
     }
 
@@ -196,6 +225,9 @@ final class RowSegments {
 
     /** Adds a row whose key is unknown to a segment that has room, and returns its address. The caller sets its score. */
     int add(int segment, RowCache.Key key, byte @Nullable [] value) {
+        if (rowCount >= buckets / 2 && buckets < segmentBytes / Integer.BYTES) {
+            rehash();
+        }
         int row = reserve(segment, sizeOf(key, value));
         bytesAt(row)
                 .putInt(offsetOf(row) + HASH, (int) key.hash)
@@ -217,6 +249,8 @@ final class RowSegments {
     }
 
     private int reserve(int segment, int size) {
+        grow(segment, ends[segment] + size);
+        rowCount++;
         int row = (segment << OFFSET_BITS) + ends[segment];
         ends[segment] += size;
         return row;
@@ -237,14 +271,19 @@ final class RowSegments {
         }
         setNext(link, next(row));
         setScore(row, REMOVED);
+        rowCount--;
     }
 
     /** Passes on each row of a segment, which counts as empty from now on. The action must remove or move the row. */
     void drain(int segment, IntConsumer action) {
-        int first = segment << OFFSET_BITS;
-        int end = first + ends[segment];
+        int bytes = ends[segment];
         ends[segment] = 0;
-        for (int row = first, following; row < end; row = following) {
+        forEachRow(segment, bytes, action);
+    }
+
+    private void forEachRow(int segment, int bytes, IntConsumer action) {
+        int first = segment << OFFSET_BITS;
+        for (int row = first, following; row < first + bytes; row = following) {
             following = row + size(row);
             if (score(row) != REMOVED) {
                 action.accept(row);

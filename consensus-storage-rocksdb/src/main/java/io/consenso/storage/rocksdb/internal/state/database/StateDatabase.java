@@ -218,7 +218,7 @@ public final class StateDatabase {
     /** See {@link ColumnFamilies#replace}. No write may be waiting. */
     public void replaceTables(List<String> replaced, List<String> removed) {
         call(() -> {
-            // This writes to the own family where the tables have moved.
+            // The own family notes which family each table has, so its rows change too.
             cached.changeAnyRows(existing(OWN_FAMILY), () -> families.replace(replaced, removed));
             return true;
         });

@@ -5,11 +5,15 @@ package io.consenso.storage.rocksdb.internal.state.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +21,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.rocksdb.RocksDB;
 
 class RowCacheTest {
@@ -122,7 +128,6 @@ class RowCacheTest {
         long before = directBytes();
         hits(0, 10_000);
 
-        assertThat(cache.isFull(key(0))).isTrue();
         assertThat(directBytes() - before).isLessThan(MIB / 2);
     }
 
@@ -134,11 +139,74 @@ class RowCacheTest {
     }
 
     @Test
+    void writtenRowsStillEnterAFullCache() {
+        hits(0, 10_000);
+
+        cache.update(key(-1), VALUE, true);
+
+        assertThat(cache.get(key(-1))).isNotNull();
+    }
+
+    @EnabledOnOs(OS.LINUX)
+    @Test
+    void aFewRowsTakeLittleMemoryInAHugeCache() throws IOException {
+        long before = residentBytes();
+        try (var huge = new RowCache(RowCache.BYTES_MAX)) {
+            IntStream.range(0, 20_000).forEach(number -> huge.offer(key(number), VALUE, () -> true));
+
+            assertThat(IntStream.range(0, 20_000)).allMatch(number -> huge.get(key(number)) != null);
+            assertThat(residentBytes() - before).isLessThan(500 * MIB);
+        }
+    }
+
+    private static long residentBytes() throws IOException {
+        return 4_096
+                * Long.parseLong(Files.readString(Path.of("/proc/self/statm")).split(" ", -1)[1]);
+    }
+
+    @Test
+    void itStaysCorrectIfTheStackOverflowsAtAnyPoint() {
+        for (int round = 0; round < 30; round++) {
+            readAtEveryDepth(round * 1_000);
+        }
+
+        IntStream.range(0, 30_000)
+                .mapToObj(number -> cache.get(key(number)))
+                .filter(Objects::nonNull)
+                .forEach(row -> assertThat(row.value).isEqualTo(VALUE));
+        hits(0, 3_000);
+        assertThat(hits(0, 100)).isPositive();
+    }
+
+    /** Returns the distance from the end of the stack. */
+    private int readAtEveryDepth(int first) {
+        int distance = 0;
+        try {
+            distance = readAtEveryDepth(first) + 1;
+            if (distance < 1_000) {
+                read(first + distance);
+            }
+        } catch (StackOverflowError expected) {
+            // The next caller has a little more room.
+        }
+        return distance;
+    }
+
+    @Test
+    void onlyRowsThatWereDroppedCountAsAvoidableMisses() {
+        hits(0, 100_000);
+
+        assertThat(IntStream.range(0, 90_000).filter(number -> cache.isSampledAndDropped(key(number))))
+                .hasSizeBetween(200, 450);
+        assertThat(IntStream.range(100_000, 200_000)).noneMatch(number -> cache.isSampledAndDropped(key(number)));
+    }
+
+    @Test
     void theAdviceNeedsManyRecentMissesThatMoreMemoryWouldAvoid() {
         var clock = new AtomicLong();
         var statistics = new RowCacheStatistics(clock::get);
         count(statistics, 0, false);
-        assertThat(statistics.advice()).as("a cache that has room").isEmpty();
+        assertThat(statistics.advice()).as("rows that were never cached").isEmpty();
 
         count(statistics, 20, true);
         assertThat(statistics.advice()).as("a small share").isEmpty();
@@ -150,14 +218,14 @@ class RowCacheTest {
         assertThat(statistics.advice()).as("an idle state").isEmpty();
         count(statistics, 0, true);
         assertThat(statistics.advice()).as("a low rate").isEmpty();
-        assertThat(statistics.hits()).isEqualTo(21 * 30_000);
-        assertThat(statistics.misses()).isEqualTo(4 * 30_000);
+        assertThat(statistics.hits()).isEqualTo(21 * 32_768);
+        assertThat(statistics.misses()).isEqualTo(4 * 32_768);
     }
 
-    private static void count(RowCacheStatistics statistics, int hitsPerMiss, boolean lacksRoom) {
-        for (int miss = 0; miss < 30_000; miss++) {
+    private static void count(RowCacheStatistics statistics, int hitsPerMiss, boolean areAvoidable) {
+        for (int miss = 1; miss <= 32_768; miss++) {
             IntStream.range(0, hitsPerMiss).forEach(hit -> statistics.hit());
-            statistics.miss(lacksRoom);
+            statistics.miss(areAvoidable && miss % RowCache.SAMPLING == 0);
         }
     }
 }
