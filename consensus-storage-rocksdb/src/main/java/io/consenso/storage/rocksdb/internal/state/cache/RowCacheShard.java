@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * emptied: rows that were read again move to the <em>main</em> queue, and the others are dropped. The main queue gives up its
  * oldest segment in the same way, but only while it has nine tenths of the memory. So a scan, a migration or an import, which
  * reads each row once, does not push out the rows in frequent use.
+ *
+ * <p>The main queue may be full of rows that nothing reads any more, while new rows leave the short probation queue before their
+ * second read. So as long as dropped rows come back, the main queue also gives up a segment now and then, until it
+ * has only half of the memory.
  */
 final class RowCacheShard {
     private static final int PROBATION_SEGMENTS_MIN = RowSegments.COUNT / 10;
@@ -25,6 +29,7 @@ final class RowCacheShard {
      */
     private static final int SURVIVING_SCORE = 3;
 
+    private static final int EVICTIONS_PER_AGING = 16;
     private static final int DROPPED_SLOTS = 1_024;
 
     // All fields are guarded by this.
@@ -34,6 +39,10 @@ final class RowCacheShard {
 
     /** The hashes of a sample of the dropped rows, about seven times as many as fit. Empty until a row is dropped. */
     private int[] dropped = {};
+
+    // Both refer to the time since the main queue has last given up a segment.
+    private long evictions;
+    private boolean hasDroppedRowReturned;
 
     /** Stays set if an error, such as an overflow of the stack, has interrupted a change. The next call drops all rows. */
     private boolean isChanging;
@@ -56,6 +65,7 @@ final class RowCacheShard {
 
     synchronized void offer(RowCache.Key key, byte @Nullable [] value, BooleanSupplier isCurrent) {
         if (find(key) == RowSegments.NONE && isCurrent.getAsBoolean()) {
+            hasDroppedRowReturned |= hasDropped((int) key.hash);
             isChanging = true;
             add(key, value, 0);
             isChanging = false;
@@ -69,7 +79,10 @@ final class RowCacheShard {
             if (mayAdd) {
                 add(key, value, 0);
             }
-        } else if (!rows.tryOverwrite(row, value)) {
+        } else if (rows.tryOverwrite(row, value)) {
+            // A deleted row is rarely read again, but keeps its size.
+            rows.setScore(row, value == null ? 0 : rows.score(row));
+        } else {
             int score = main.contains(RowSegments.segmentOf(row)) ? SURVIVING_SCORE : rows.score(row);
             rows.remove(row);
             add(key, value, score);
@@ -78,7 +91,7 @@ final class RowCacheShard {
     }
 
     synchronized boolean hasDropped(int hash) {
-        return dropped.length > 0 && dropped[slotOf(hash)] == hash;
+        return hash % RowCache.SAMPLING == 0 && dropped.length > 0 && dropped[slotOf(hash)] == hash;
     }
 
     private static int slotOf(int hash) {
@@ -116,7 +129,7 @@ final class RowCacheShard {
     /** Returns an empty segment. That takes at most one pass over all rows, because a row that survives loses its score. */
     private int evict() {
         while (true) {
-            int victim = (probation.size() > PROBATION_SEGMENTS_MIN ? probation : main).removeFirst();
+            int victim = nextVictim();
             rows.drain(victim, row -> {
                 if (rows.score(row) < SURVIVING_SCORE) {
                     drop(row);
@@ -131,6 +144,16 @@ final class RowCacheShard {
                 return victim;
             }
         }
+    }
+
+    private int nextVictim() {
+        boolean ages = ++evictions >= EVICTIONS_PER_AGING && hasDroppedRowReturned && main.size() > probation.size();
+        if (!ages && probation.size() > PROBATION_SEGMENTS_MIN) {
+            return probation.removeFirst();
+        }
+        evictions = 0;
+        hasDroppedRowReturned = false;
+        return main.removeFirst();
     }
 
     private void drop(int row) {

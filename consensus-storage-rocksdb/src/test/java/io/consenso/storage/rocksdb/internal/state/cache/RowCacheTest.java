@@ -117,6 +117,32 @@ class RowCacheTest {
     }
 
     @Test
+    void rowsThatAreReadInACycleReplaceFormerHotOnesToo() {
+        for (int first = 0; first < 6_000; first += 300) {
+            hits(first, first + 300);
+            hits(first, first + 300);
+        }
+
+        for (int round = 0; round < 40; round++) {
+            hits(10_000, 11_500);
+        }
+
+        assertThat(hits(10_000, 11_500)).isEqualTo(1_500);
+    }
+
+    @Test
+    void aQueueFindsItsRows() {
+        long hits = 0;
+        for (int number = 0; number < 30_000; number++) {
+            cache.update(key(number + 1_500), VALUE, true);
+            hits += read(number) ? 1 : 0;
+            cache.update(key(number), null, false);
+        }
+
+        assertThat(hits).isEqualTo(30_000 - 1_500);
+    }
+
+    @Test
     void aRowThatIsNotConfirmedIsNotAdded() {
         cache.offer(key(1), VALUE, () -> false);
 
