@@ -208,8 +208,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     protected void tuneDatabase(DBOptions options) {}
 
     /**
-     * Changes the options of a table, at each {@link #open}. Do not keep the object. The order of keys cannot be changed.
-     * Set nothing that drops rows, such as a compaction filter: each replica compacts at other times.
+     * Changes the options of a table, at each {@link #open}. Do not keep the object. The order of keys cannot be changed,
+     * and MemPurge stays off. Set nothing that drops rows, such as a compaction filter: each replica compacts at other times.
      */
     protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {}
 

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 
 class RocksStateMachineTest {
@@ -57,6 +58,29 @@ class RocksStateMachineTest {
 
     private ScriptedMachine open(String name) throws IOException {
         return open(name, new ScriptedMachine(A, B));
+    }
+
+    /** With that option, a get now and then returns an overwritten value. Provoking that takes millions of writes. */
+    @Test
+    void memPurgeStaysOff(@TempDir Path live) throws IOException {
+        var purging = new ScriptedMachine(A) {
+            @Override
+            protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+                options.setExperimentalMempurgeThreshold(1);
+            }
+        };
+        purging.open(live);
+        purging.close();
+
+        try (Stream<Path> files = Files.list(live)) {
+            Path options = files.filter(file -> file.getFileName().toString().startsWith("OPTIONS-"))
+                    .findAny()
+                    .orElseThrow();
+            assertThat(Files.readAllLines(options))
+                    .filteredOn(line -> line.contains("mempurge_threshold"))
+                    .isNotEmpty()
+                    .allMatch(line -> line.contains("=0"));
+        }
     }
 
     @Test

@@ -222,6 +222,8 @@ final class NativeSettings implements AutoCloseable {
             TuningCheck.tuneTable(tuning, table, options);
             plainTables.note(table, options);
         }
+        // MemPurge can put an older memtable in front of a newer one, so that a get returns an overwritten value.
+        options.setExperimentalMempurgeThreshold(0);
         // Scans merge stored rows with pending writes, in this order.
         options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
         return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options);
