@@ -216,7 +216,8 @@ public final class RocksOptions {
 
         /**
          * Sets the memory outside the heap that all {@code RocksStateMachine}s of the node share for their row cache,
-         * block cache and memtables, in bytes. A state machine that overrides {@code memoryBytes()} has its own. Default: 112 MiB.
+         * block cache and memtables, in bytes. A state machine that overrides {@code memoryBytes()} has its own.
+         * Default: 112 MiB.
          */
         public Builder stateMemoryBytes(long bytes) {
             stateMemoryBytes = bytes;

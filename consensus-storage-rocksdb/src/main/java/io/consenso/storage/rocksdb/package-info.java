@@ -24,10 +24,11 @@
  * moves entries to RocksDB. On the heap, it uses about 30 bytes for each write of a group in the journal. With many
  * busy groups, that is 30 MB.
  *
- * <p>The states in RocksDB share {@code stateMemoryBytes}. The row cache takes a quarter of the first 112 MiB and two thirds of
- * the rest, but nothing if there are less than 2 MiB, and at most 64 GiB. The memtables take up to half of what remains, and
- * half as much again while they are flushed. The block cache has the rest. One state has at most 32 MiB of memtables. With many threads, the allocator of
- * glibc can keep about as much again as free memory. Beside its tables, each state has about seven open files.
+ * <p>The states in RocksDB share {@code stateMemoryBytes}. The row cache takes a quarter of the first 112 MiB and two
+ * thirds of the rest, but nothing if there are less than 2 MiB, and at most 64 GiB. The memtables take up to half of
+ * what remains, and half as much again while they are flushed. The block cache has the rest. One state has at most 32
+ * MiB of memtables. With many threads, the allocator of glibc can keep about as much again as free memory. Beside its
+ * tables, each state has about seven open files.
  */
 @NullMarked
 package io.consenso.storage.rocksdb;

@@ -81,7 +81,10 @@ final class ConsensoContender implements Contender {
         }
     }
 
-    /** Runs the mixes in turn, a second each, until the compilers are quiet or the time is up. A mix that starts JVMs needs none. */
+    /**
+     * Runs the mixes in turn, a second each, until the compilers are quiet or the time is up. A mix that starts JVMs
+     * needs none.
+     */
     private void warmUp(List<Mix> mixes) throws Exception {
         CpuTime cpu = cpuTime();
         var compilers = new CompilerCurve();

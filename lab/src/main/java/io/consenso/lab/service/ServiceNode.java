@@ -34,7 +34,10 @@ public final class ServiceNode {
     private final RequestThreads threads;
     private final int rows;
 
-    /** @param args the id, the peers, the data directory, the engine, the numbers of rows, threads and parallel queries, and the memory */
+    /**
+     * @param args the id, the peers, the data directory, the engine, the numbers of rows, threads and parallel queries,
+     *     and the memory
+     */
     private ServiceNode(String[] args) throws Exception {
         rows = Integer.parseInt(args[4]);
         RocksOptions storage =

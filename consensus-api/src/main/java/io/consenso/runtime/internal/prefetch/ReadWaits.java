@@ -6,10 +6,10 @@ import io.consenso.internal.disk.RowPrefetch;
 import java.time.Duration;
 
 /**
- * Decides from the waits for the disk whether prefetching pays. It costs CPU time, because each command is decoded twice and
- * each read needs another thread. So it begins only when the apply lane waits for a fifth of the time. From then on, the waits of
- * the prefetch lanes count too, because the apply lane would have to make those reads. Apply lane only, unless a method says
- * otherwise.
+ * Decides from the waits for the disk whether prefetching pays. It costs CPU time, because each command is decoded
+ * twice and each read needs another thread. So it begins only when the apply lane waits for a fifth of the time. From
+ * then on, the waits of the prefetch lanes count too, because the apply lane would have to make those reads. Apply lane
+ * only, unless a method says otherwise.
  */
 final class ReadWaits {
     private static final double BEGIN_SHARE = 0.2;

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A function {@code then} lets one read follow another. It runs on any thread, and only for a row that exists. Its value
- * may be older than the one that the command will see, so use it only to name further rows. It may be skipped for a row above 256
- * KiB.
+ * <p>A function {@code then} lets one read follow another. It runs on any thread, and only for a row that exists. Its
+ * value may be older than the one that the command will see, so use it only to name further rows. It may be skipped for
+ * a row above 256 KiB.
  *
  * <p>Reads are dropped once their command has been applied, and after about 4,000 for one command.
  */

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Changes rows in every way, with no row cache, a tiny one and a large one. After each change, commands and old views read single
- * rows, which must be those of a model. The planted bugs of the cache use this test.
+ * Changes rows in every way, with no row cache, a tiny one and a large one. After each change, commands and old views
+ * read single rows, which must be those of a model. The planted bugs of the cache use this test.
  */
 @Tag("slow")
 class RowCacheModelTest {

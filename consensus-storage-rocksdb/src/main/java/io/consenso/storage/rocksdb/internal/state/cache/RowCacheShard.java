@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A part of the {@link RowCache} with a lock of its own. It decides which rows stay, much like S3-FIFO (Yang et al., SOSP 2023).
  *
- * <p>The segments form two queues. New rows enter the <em>probation</em> queue. To make room, the oldest segment of that queue is
- * emptied: rows that were read again move to the <em>main</em> queue, and the others are dropped. The main queue gives up its
- * oldest segment in the same way, but only while it has nine tenths of the memory. So a scan, a migration or an import, which
- * reads each row once, does not push out the rows in frequent use.
+ * <p>The segments form two queues. New rows enter the <em>probation</em> queue. To make room, the oldest segment of
+ * that queue is emptied: rows that were read again move to the <em>main</em> queue, and the others are dropped. The
+ * main queue gives up its oldest segment in the same way, but only while it has nine tenths of the memory. So a scan, a
+ * migration or an import, which reads each row once, does not push out the rows in frequent use.
  *
  * <p>The main queue may be full of rows that nothing reads any more, while new rows leave the short probation queue before their
  * second read. So as long as dropped rows come back, the main queue also gives up a segment now and then, until it

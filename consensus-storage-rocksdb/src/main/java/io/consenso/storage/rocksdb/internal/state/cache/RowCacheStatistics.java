@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/** Counts the hits and misses of one database in the {@link RowCache}, and finds out whether a larger one would help. Thread-safe. */
+/**
+ * Counts the hits and misses of one database in the {@link RowCache}, and finds out whether a larger one would help.
+ * Thread-safe.
+ */
 public final class RowCacheStatistics {
     // A miss is avoidable if the cache had the row, but has dropped it. More memory would help if there are so many
     // avoidable misses within this time, and if they are at least a tenth of all reads.
@@ -62,11 +65,11 @@ public final class RowCacheStatistics {
 
     /** Returns a sentence for the status, while more memory would help. */
     public synchronized Optional<String> advice() {
-        return avoidablePercent < 10 || clock.getAsLong() - endNanos > WINDOW_NANOS
-                ? Optional.empty()
-                : Optional.of(
-                        "the row cache is full, and about " + avoidablePercent
-                                + " % of the reads need a row that it has dropped: more"
-                                + " stateMemoryBytes (or memoryBytes(), if the state machine overrides it) would save CPU time");
+        if (avoidablePercent < 10 || clock.getAsLong() - endNanos > WINDOW_NANOS) {
+            return Optional.empty();
+        }
+        return Optional.of("the row cache is full, and about " + avoidablePercent + " % of the reads need a row that"
+                + " it has dropped: more stateMemoryBytes (or memoryBytes(), if the state machine overrides it) would"
+                + " save CPU time");
     }
 }

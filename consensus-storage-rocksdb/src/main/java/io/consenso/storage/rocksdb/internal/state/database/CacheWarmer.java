@@ -17,7 +17,8 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Reads the latest rows of a {@link StateDatabase} on any thread, to bring them into the caches. The results that it
- * returns may be outdated at once, and lack the writes that still wait in the heap. So they may serve only to choose further reads.
+ * returns may be outdated at once, and lack the writes that still wait in the heap. So they may serve only to choose
+ * further reads.
  *
  * <p>A read finds nothing if the database is closed, the family is gone or RocksDB fails. A command that needs a damaged block
  * meets the error itself.

@@ -32,9 +32,9 @@ import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 
 /**
- * A database as the budget of its node, the metrics and the {@link CacheWarmer} see it. They call it on threads that also serve
- * other state machines, so it passes no error on to them, and never lets them wait for a stalled write. The owner finds a lasting error at its
- * next write.
+ * A database as the budget of its node, the metrics and the {@link CacheWarmer} see it. They call it on threads that
+ * also serve other state machines, so it passes no error on to them, and never lets them wait for a stalled write. The
+ * owner finds a lasting error at its next write.
  */
 final class SharedDatabase implements MetricSource {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);
