@@ -82,9 +82,9 @@ public final class NodeAccess {
         unused.remove(group);
     }
 
-    /** Returns what the disk can take above its reserve, if the storage tells. It is 0 while commands are refused. */
+    /** Returns what the disk can take above its reserve, if the storage tells. It is 0 while the disk is nearly full. */
     public OptionalLong freeBytes() {
-        long bytes = resources.log().space().isLow()
+        long bytes = resources.log().space().state().isNearlyFull()
                 ? 0
                 : resources.storage().stateDisk().availableBytes();
         return bytes < UNKNOWN_BYTES_MIN ? OptionalLong.of(Math.max(0, bytes)) : OptionalLong.empty();

@@ -60,6 +60,14 @@ public interface ReservedRows {
         return false;
     }
 
+    /** Returns whether deletions of any rows wait in the heap, where they free no space. */
+    default boolean buffersDeletions() {
+        return false;
+    }
+
+    /** Passes all writes that wait in the heap to the database. */
+    default void writeBuffered() {}
+
     /** Returns the idempotency keys. The result is valid until the state is opened again. */
     ExpiringKeys idempotencyKeys();
 

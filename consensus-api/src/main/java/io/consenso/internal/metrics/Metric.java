@@ -27,6 +27,8 @@ public enum Metric {
     ARCHIVE_INCOMPLETE(Kind.GAUGE, "archive.incomplete", "1 while the archive needs a snapshot to restore new entries"),
     ARCHIVE_GAPS(Kind.COUNTER, "archive.gaps", "Gaps that this replica has found in the archive"),
     ARCHIVE_FAILURES(Kind.COUNTER, "archive.failures", "Failed attempts to use the archive"),
+    DISK_SPACE_STATE(
+            Kind.GAUGE, "disk.space.state", "0 enough, 1 scarce, 2 released, 3 refuses commands, 4 stores no commands"),
     STANDBY_LAG_ENTRIES(Kind.GAUGE, "standby.lag.entries", "Committed entries that the slowest learner lacks"),
     STANDBY_LAG_SECONDS(Kind.GAUGE, "standby.lag.seconds", "The age of the oldest entry that a learner lacks"),
     ROW_CACHE_HITS(Kind.COUNTER, "row.cache.hits", "Reads of single rows that the row cache has answered"),

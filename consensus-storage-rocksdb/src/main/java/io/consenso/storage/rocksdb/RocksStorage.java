@@ -26,12 +26,12 @@ import io.consenso.storage.rocksdb.internal.log.maintenance.LogErasure;
 import io.consenso.storage.rocksdb.internal.log.maintenance.Reclaimer;
 import io.consenso.storage.rocksdb.internal.log.opening.IncarnationStart;
 import io.consenso.storage.rocksdb.internal.log.opening.StorageOpener;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
-import io.consenso.storage.rocksdb.internal.log.space.StateVolume;
-import io.consenso.storage.rocksdb.internal.log.space.Volume;
 import io.consenso.storage.rocksdb.internal.log.table.Checkpoint;
 import io.consenso.storage.rocksdb.internal.log.table.LogTable;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.StateVolume;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import io.consenso.storage.rocksdb.internal.state.budget.StateBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -311,7 +311,7 @@ public final class RocksStorage implements Storage {
     /** {@inheritDoc} The reserve is the unused part of the journal, whose files are allocated in advance. */
     @Override
     public boolean hasSpace() {
-        return budget.isEnough();
+        return !budget.recentState().refusesCommands();
     }
 
     @Override

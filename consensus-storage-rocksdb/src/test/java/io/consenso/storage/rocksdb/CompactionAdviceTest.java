@@ -9,7 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Storage.CompactionAdvice;
 import io.consenso.spi.Storage.GroupBatch;
-import io.consenso.storage.rocksdb.internal.log.space.Volume;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -18,7 +18,7 @@ import io.consenso.spi.Storage;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.log.format.EntryRecord;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalRun;
-import io.consenso.storage.rocksdb.internal.log.space.Volume;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
-import io.consenso.storage.rocksdb.internal.log.space.Volume;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -28,9 +28,9 @@ class PackageLineTest extends PackageLineContract {
 
     private static final List<String> LINE = List.of(
             "file",
+            "space",
             "log.file",
             "log.directory",
-            "log.space",
             "log.format",
             "log.journal",
             "log.table",
@@ -58,8 +58,9 @@ class PackageLineTest extends PackageLineContract {
         UnusableStorageException.Kind[].class
     };
 
-    private static final DescribedPredicate<JavaClass> FIRST_LAYER =
-            resideInAnyPackage(INTERNAL + "." + LINE.get(0), STORAGE + ".proto").or(belongToAnyOf(BASE));
+    private static final DescribedPredicate<JavaClass> FIRST_LAYER = resideInAnyPackage(
+                    INTERNAL + ".file", INTERNAL + ".space", STORAGE + ".proto")
+            .or(belongToAnyOf(BASE));
 
     private static final DescribedPredicate<JavaClass> LOG = resideInAPackage(INTERNAL + ".log..");
     private static final DescribedPredicate<JavaClass> STATE =

@@ -2,17 +2,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import static io.consenso.internal.disk.SpaceState.ENOUGH;
+import static io.consenso.internal.disk.SpaceState.LOW;
+import static io.consenso.internal.disk.SpaceState.RELEASED;
+import static io.consenso.internal.disk.SpaceState.SCARCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.storage.rocksdb.internal.file.SharedVolume.Pressure;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
-import io.consenso.storage.rocksdb.internal.log.space.Volume;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.consenso.internal.disk.SpaceState;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Tests the budget of a simulated volume, whose reserve is 64 MiB. */
 final class ReserveReleaseTest {
@@ -22,35 +35,131 @@ final class ReserveReleaseTest {
     private final SpaceBudget budget = new SpaceBudget(
             "a", new Volume(() -> 1024 * MIB, free::get), RocksStorage.spaceLimits(RocksOptions.defaults()));
 
-    private boolean acceptsCommandsWith(long freeMebibytes) {
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void acceptReleases() {
+        budget.acceptReleases(directory);
+    }
+
+    private SpaceState stateWith(long freeMebibytes) {
         free.set(freeMebibytes * MIB);
         return budget.measure();
     }
 
-    @Test
-    void commandsLeaveTheClaimOfTheStatesFree() {
-        budget.claimForStates(100 * MIB);
+    /** The claim is 1.25 times the compactions. */
+    private void setStates(long storedMebibytes, long compactionMebibytes) {
+        budget.setStates(new SpaceBudget.States(storedMebibytes * MIB, 0, compactionMebibytes * MIB));
+    }
 
-        assertThat(acceptsCommandsWith(164)).isTrue();
-        assertThat(acceptsCommandsWith(163)).isFalse();
+    private Path request() throws IOException {
+        return Files.createFile(directory.resolve("USE-RESERVE"));
     }
 
     @Test
-    void eachRequestReleasesHalfOfTheRestUntilSpaceReturns(@TempDir Path directory) throws IOException {
-        budget.acceptReleases(directory);
-        assertThat(acceptsCommandsWith(60)).isFalse();
+    void commandsLeaveTheClaimOfTheStatesFree() {
+        setStates(500, 80);
 
-        Path request = Files.createFile(directory.resolve("USE-RESERVE"));
-        assertThat(acceptsCommandsWith(60)).isTrue();
+        assertThat(stateWith(300)).isEqualTo(ENOUGH);
+        assertThat(stateWith(164)).isEqualTo(SCARCE);
+        assertThat(stateWith(163)).isEqualTo(LOW);
+    }
+
+    @Test
+    void eachRequestReleasesHalfOfTheRestUntilSpaceReturns() throws IOException {
+        assertThat(stateWith(60)).isEqualTo(LOW);
+        assertThat(budget.awaitsDeletions()).isFalse();
+
+        Path request = request();
+        assertThat(stateWith(60)).isEqualTo(RELEASED);
         assertThat(request).doesNotExist();
-        assertThat(budget.pressure()).isEqualTo(Pressure.URGENT);
-        assertThat(acceptsCommandsWith(31)).isFalse();
+        assertThat(budget.awaitsDeletions()).isTrue();
+        assertThat(stateWith(29)).isEqualTo(LOW);
 
-        Files.createFile(request);
-        assertThat(acceptsCommandsWith(31)).isTrue();
+        request();
+        assertThat(stateWith(29)).isEqualTo(RELEASED);
 
-        assertThat(acceptsCommandsWith(128)).isTrue();
-        assertThat(budget.pressure()).isEqualTo(Pressure.SHORT);
-        assertThat(acceptsCommandsWith(60)).isFalse();
+        assertThat(stateWith(128)).isEqualTo(SCARCE);
+        assertThat(budget.awaitsDeletions()).isFalse();
+        assertThat(stateWith(60)).isEqualTo(LOW);
+    }
+
+    @Test
+    void oneRequestIsEnoughWhateverTheClaimAndTheCompactionsTake() throws IOException {
+        setStates(400, 480);
+        assertThat(stateWith(600)).isEqualTo(LOW);
+
+        request();
+        assertThat(stateWith(600)).isEqualTo(RELEASED);
+        setStates(400, 520);
+        assertThat(stateWith(600)).isEqualTo(RELEASED);
+
+        long afterCompaction = 600 - budget.roomFor(Use.MANUAL_COMPACTION) / MIB;
+        assertThat(afterCompaction).isLessThan(100);
+        assertThat(stateWith(afterCompaction)).isEqualTo(RELEASED);
+    }
+
+    @Test
+    void commandsThatAddDataGetOnlyTheAllowance() throws IOException {
+        setStates(400, 480);
+        request();
+        assertThat(stateWith(600)).isEqualTo(RELEASED);
+
+        setStates(420, 480);
+        budget.setLogBytes(12 * MIB);
+        assertThat(stateWith(568)).isEqualTo(RELEASED);
+        setStates(421, 480);
+        assertThat(stateWith(567)).isEqualTo(LOW);
+
+        setStates(300, 480);
+        assertThat(stateWith(567)).as("after a sweep").isEqualTo(RELEASED);
+    }
+
+    @Test
+    void theAllowanceStaysIfAMigrationTakesTheSpaceThatHasReturned() throws IOException {
+        setStates(400, 80);
+        request();
+        assertThat(stateWith(400)).isEqualTo(SCARCE);
+
+        setStates(636, 80);
+        assertThat(stateWith(164)).isEqualTo(RELEASED);
+        setStates(660, 104);
+        assertThat(stateWith(140)).isEqualTo(RELEASED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"use-reserve", "USE-RESERVE.txt", "Use_Reserve.TXT"})
+    void otherSpellingsWork(String name) throws IOException {
+        Path request = Files.createFile(directory.resolve(name));
+
+        assertThat(stateWith(60)).isEqualTo(RELEASED);
+        assertThat(request).doesNotExist();
+    }
+
+    @Test
+    void aSimilarFileStaysAndIsReportedOnce() throws IOException {
+        Path similar = Files.createFile(directory.resolve("USE-RESERVE.off"));
+        Logger logger = (Logger) LoggerFactory.getLogger(RocksStorage.class);
+        Level level = logger.getLevel();
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            assertThat(stateWith(100)).isEqualTo(SCARCE);
+            assertThat(stateWith(100)).isEqualTo(SCARCE);
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(level);
+        }
+
+        assertThat(similar).exists();
+        assertThat(log.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("ignores USE-RESERVE.off")
+                .endsWith("named USE-RESERVE");
     }
 }

@@ -11,7 +11,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
-import io.consenso.storage.rocksdb.internal.log.space.Volume;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,15 +11,16 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
-import io.consenso.storage.rocksdb.internal.log.space.StateVolume;
-import io.consenso.storage.rocksdb.internal.log.space.Volume;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.StateVolume;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -113,9 +114,9 @@ final class SpaceBudgetTest {
 
         assertThat(budget.journalBytesMax()).isEqualTo(journal * MIB);
         assertThat(budget.segmentBytes()).isEqualTo(segment * MIB);
-        assertThat(budget.measure()).isTrue();
+        assertThat(budget.measure()).isEqualTo(SpaceState.SCARCE);
         free.decrementAndGet();
-        assertThat(budget.measure()).isFalse();
+        assertThat(budget.measure()).isEqualTo(SpaceState.LOW);
     }
 
     @Test
@@ -150,14 +151,14 @@ final class SpaceBudgetTest {
         SpaceBudget budget = new SpaceBudget(
                 "a", new Volume(() -> 800 * MIB, () -> 350 * MIB), RocksStorage.spaceLimits(RocksOptions.defaults()));
 
-        budget.claim(300 * MIB);
+        budget.claimForLog(300 * MIB);
 
-        assertThat(budget.isEnough()).isFalse();
-        assertThat(budget.allows(SpaceBudget.Use.GROWING, 16 * MIB))
+        assertThat(budget.recentState()).isEqualTo(SpaceState.LOW);
+        assertThat(budget.allows(SpaceBudget.Use.LOG_GROWTH, 16 * MIB))
                 .as("commands in progress")
                 .isTrue();
-        budget.claim(0);
-        assertThat(budget.isEnough()).isTrue();
+        budget.claimForLog(0);
+        assertThat(budget.recentState()).isEqualTo(SpaceState.ENOUGH);
     }
 
     @Test
@@ -167,7 +168,7 @@ final class SpaceBudgetTest {
         var disk = new StateVolume(budget, Duration.ZERO);
         long available = disk.availableBytes();
 
-        budget.claimForStates(200 * MIB);
+        budget.setStates(new SpaceBudget.States(300 * MIB, 40 * MIB, 128 * MIB));
 
         assertThat(disk.availableBytes()).isEqualTo(available - 200 * MIB);
         assertThat(disk.availableBytesForFetch()).isEqualTo(available);
@@ -194,7 +195,7 @@ final class SpaceBudgetTest {
 
         assertThat(new SpaceBudget("a", new Volume(() -> 128 * MIB, () -> 63 * MIB), RocksStorage.spaceLimits(options))
                         .measure())
-                .isFalse();
+                .isEqualTo(SpaceState.LOW);
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class StateEffects implements StatePart {
     private final @Nullable CommandEffects effects;
     private final Consumers consumers;
     private final Optional<Subscriptions> subscriptions;
-    private final Optional<SpaceWatch> space;
+    private final SpaceWatch space;
     private final Consumer<Timer> onParked;
 
     /** Attaches the effects to the state machine, if it takes any. */
@@ -48,7 +48,7 @@ public final class StateEffects implements StatePart {
         onParked = timer -> outcomes.calls().timerSet(timer.name(), Timers.PARKED_MILLIS, timer.command());
         Optional<EffectSource> source = apply.replication().state().feature(EffectSource.class);
         effects = source.isEmpty() ? null : attach(source.get(), context);
-        space = feed().map(feed -> new SpaceWatch(feed, apply));
+        space = new SpaceWatch(feed(), apply, context.space());
         consumers = new Consumers(context, feed());
         subscriptions = feed().map(feed ->
                 new Subscriptions(context.name(), context.host(), from -> feed.read(from, PAGE_BYTES, Long.MAX_VALUE)));
@@ -98,12 +98,12 @@ public final class StateEffects implements StatePart {
 
     private void watch() {
         timers.publish();
-        space.ifPresent(SpaceWatch::arm);
+        space.arm();
     }
 
     @Override
     public boolean seesCommands() {
-        return effects != null;
+        return effects != null || space.isNeeded();
     }
 
     @Override

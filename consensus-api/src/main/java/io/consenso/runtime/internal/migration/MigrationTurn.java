@@ -15,6 +15,7 @@ import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
@@ -49,6 +50,7 @@ public final class MigrationTurn extends LoopTask {
 
     private final ReplicaContext context;
     private final MemberCheck ownCheck;
+    private final DiskSpace space;
     private final LogView tail;
     private final StateAccess apply;
     private final Migrations migrations;
@@ -100,8 +102,10 @@ public final class MigrationTurn extends LoopTask {
         PROPOSED
     }
 
-    public MigrationTurn(TaskContext loop, StateAccess apply, Migrations migrations, MemberCheck ownCheck) {
+    public MigrationTurn(
+            TaskContext loop, StateAccess apply, Migrations migrations, MemberCheck ownCheck, DiskSpace space) {
         super(loop);
+        this.space = space;
         this.ownCheck = ownCheck;
         this.migrations = migrations;
         context = loop.context();
@@ -143,7 +147,11 @@ public final class MigrationTurn extends LoopTask {
         if (!entries.mayAppend(EntryKind.MIGRATION)) {
             return;
         }
-        if (stage == Stage.COMMANDS && context.host().nanoTime() >= notBeforeNanos) {
+        if (!space.allowsMigration()) {
+            if (stage == Stage.DRAINING) {
+                enter(Stage.COMMANDS);
+            }
+        } else if (stage == Stage.COMMANDS && context.host().nanoTime() >= notBeforeNanos) {
             heldSinceNanos = context.host().nanoTime();
             enter(Stage.DRAINING);
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.node;
 
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Entry;
 import java.util.List;
@@ -40,14 +41,11 @@ public final class GroupSpace {
         isExempt = reserve.isExempt(group);
     }
 
-    /** Returns whether this replica refuses new commands. */
-    public boolean isLow() {
-        return reserve.isLow() && !isExempt;
-    }
-
-    /** Returns whether this replica stores no more commands. */
-    public boolean isFull() {
-        return reserve.isFull() && !isExempt && !(wantsOtherVoters && isRefusing && reserve.hasRoomForMoves());
+    /** Returns the state of the node's disk, as far as it applies to this replica. */
+    public SpaceState state() {
+        SpaceState ofNode = isExempt ? SpaceState.ENOUGH : reserve.state();
+        boolean mayMove = wantsOtherVoters && isRefusing && reserve.hasRoomForMoves();
+        return ofNode == SpaceState.FULL && mayMove ? SpaceState.LOW : ofNode;
     }
 
     /** Returns whether this replica stores an entry for which {@link EntryCodec#isExpiry} holds. */
@@ -62,7 +60,7 @@ public final class GroupSpace {
 
     /** Returns whether this replica may fetch a snapshot. */
     public boolean allowsFetch() {
-        return !reserve.isFull() || isExempt;
+        return reserve.state() != SpaceState.FULL || isExempt;
     }
 
     /**
@@ -70,9 +68,9 @@ public final class GroupSpace {
      * elect a leader and change the members. Loop lane.
      */
     public boolean tryAdmit(List<Entry> entries) {
-        if (!reserve.isFull() || entries.stream().noneMatch(this::needsSpace)) {
+        if (reserve.state() != SpaceState.FULL || entries.stream().noneMatch(this::needsSpace)) {
             return true;
-        } else if (isFull()) {
+        } else if (state() == SpaceState.FULL) {
             return false;
         }
         reserve.admittedForMove(Entry.sizeOf(entries));

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.ForeignText;
 import io.consenso.Status;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
@@ -76,7 +77,7 @@ public final class LogLane {
             before = lane;
             lane = host.lane("consenso-log");
             lane.execute(before::close);
-            if (space.isLow()) {
+            if (space.state() != SpaceState.ENOUGH) {
                 // The timer ends with the old lane.
                 lane.execute(this::checkSpaceAgain);
             }
@@ -157,8 +158,8 @@ public final class LogLane {
     }
 
     private void checkSpace() {
-        space.onSpaceCheck(storage.hasSpace() && !isHolding);
-        if (!space.isLow()) {
+        space.onSpaceCheck(storage.hasSpace() && !isHolding, storage.stateDisk());
+        if (space.state() == SpaceState.ENOUGH) {
             isCheckDue = false;
         } else if (!isCheckDue) {
             isCheckDue = true;
@@ -284,7 +285,7 @@ public final class LogLane {
         for (Write write : writes) {
             bytes += write.bytes();
         }
-        if (space.isLow() && !writes.stream().allMatch(Write::isOnlyExpiry)) {
+        if (space.state().refusesCommands() && !writes.stream().allMatch(Write::isOnlyExpiry)) {
             space.written(bytes);
         }
         space.measureAfter(bytes, storage.stateDisk());

@@ -2,14 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.node;
 
+import io.consenso.internal.disk.BudgetedDisk;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.spi.StateDisk;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tells whether the storage of a node has space, and how much of its reserve commands may still use. Thread-safe to
- * read.
+ * Has the {@link SpaceState} of a node, and counts how much of the reserve commands may still use. Thread-safe to read.
  *
  * <p>When less than the reserve is free, a node still makes up to 32 writes, of 4 MiB in total, so that commands in
  * progress complete. These writes, and elections, use the part of the journal that is allocated but unused. Until there
@@ -25,22 +26,13 @@ public final class SpaceReserve {
 
     private final Set<String> exempt = ConcurrentHashMap.newKeySet();
     private final AtomicLong moveBytes = new AtomicLong();
-    private volatile boolean isLow;
-
-    private volatile boolean isFull;
-
+    private volatile SpaceState state = SpaceState.ENOUGH;
     private volatile long unappliedBytesMax = MIB;
     private long graceBytes = GRACE_BYTES;
     private long unmeasuredBytes = MIB;
 
-    /** Returns whether the storage has too little free space. */
-    public boolean isLow() {
-        return isLow;
-    }
-
-    /** Returns whether no more commands may be written, because the storage has too little free space. */
-    public boolean isFull() {
-        return isFull;
+    public SpaceState state() {
+        return state;
     }
 
     /** Lets the future replicas of a group accept commands for as long as the storage can write. Any thread. */
@@ -85,11 +77,14 @@ public final class SpaceReserve {
         graceBytes = 0;
     }
 
-    /** Log lane. */
-    void onSpaceCheck(boolean hasSpace) {
-        isLow = !hasSpace;
-        isFull = isLow && graceBytes <= 0;
-        if (hasSpace) {
+    /** Takes the state from the answer of the storage, and from its disk if that knows more. Log lane. */
+    void onSpaceCheck(boolean hasSpace, StateDisk disk) {
+        if (!hasSpace) {
+            state = graceBytes > 0 ? SpaceState.LOW : SpaceState.FULL;
+        } else {
+            SpaceState known = disk instanceof BudgetedDisk budgeted ? budgeted.state() : SpaceState.ENOUGH;
+            // A wrapper of the storage may have space although its disk has none.
+            state = known.refusesCommands() ? SpaceState.SCARCE : known;
             moveBytes.set(0);
             graceBytes = GRACE_BYTES;
         }

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.Role;
 import io.consenso.engine.Progress;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
@@ -58,7 +59,7 @@ final class CommandWaits {
         // A sleeping leader may keep a hold on proposals until it has something to propose.
         Holds holds = loop.holds();
         names.addAll(isCommandLate ? holds.names(0) : holds.names(LONG_WAIT.toNanos(), Holds.Scope.PROPOSALS));
-        addIf(loop.context().space().isFull(), "free disk space");
+        addIf(loop.context().space().state() == SpaceState.FULL, "free disk space");
         addIf(
                 disk.isWritingSince(longAgoNanos)
                         || (isCommandLate && loop.log().tail().isFullWith(0)),

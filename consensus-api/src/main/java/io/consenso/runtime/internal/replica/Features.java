@@ -222,7 +222,7 @@ final class Features {
                 new ConsumerProposals(loop, effects.consumers(), space),
                 repairs,
                 convergence,
-                new MigrationTurn(loop, apply, migrations, migrationCheck),
+                new MigrationTurn(loop, apply, migrations, migrationCheck, space),
                 migrationCheck,
                 new IdleSeal(loop, loop.batcher().fields(), digests.outcomes().seals()),
                 // After these, the engine may refuse proposals.

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.ForeignText;
 import io.consenso.Health;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.runtime.internal.history.archive.Archiver;
@@ -103,6 +104,7 @@ record HealthCheck(
     private List<String> warnings() {
         List<String> found = new ArrayList<>();
         advice.get().ifPresent(found::add);
+        parts.features.space.advice().ifPresent(found::add);
         found.addAll(context.problems().warnings());
         addAdviceOfFeatures(found);
         parts.loop.batcher().shedding().map(Capacity::describe).ifPresent(found::add);
@@ -146,7 +148,7 @@ record HealthCheck(
             return parts.features.restoredLog.problem().or(() -> Optional.of("not a member of the group"));
         } else if (parts.loop.end().progress().leader().isEmpty()) {
             return Optional.of("no leader is known");
-        } else if (context.space().isFull()) {
+        } else if (context.space().state() == SpaceState.FULL) {
             return Optional.of("the disk is nearly full");
         }
         return parts.loop

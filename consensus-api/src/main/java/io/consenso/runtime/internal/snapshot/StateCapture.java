@@ -196,7 +196,7 @@ final class StateCapture implements StatePart {
             case PEER_FETCHES -> snapshots.server().isFetched();
             case STORAGE_WAITS ->
                 snapshots.demand().isUrgent()
-                        || (live.isPresent() && context.space().isLow());
+                        || (live.isPresent() && context.space().state().refusesCommands());
             case UNCHANGED -> apply.changes() <= storedChanges;
             case LARGE -> history.isLarge();
             case UNREADABLE_LOG -> trust.hasUnreadableLog();

@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
@@ -21,7 +22,7 @@ import java.util.Optional;
 /**
  * Decides what a replica does while disks are nearly full. Each frame of the engine says whether its sender has space.
  * A leader without space hands over. If too few voters have space, all replicas refuse commands, and queries continue.
- * Loop lane only, except {@link #refusal}.
+ * After a release of the reserve on any member, migrations wait. Loop lane only, unless a method says otherwise.
  */
 public final class DiskSpace extends LoopTask implements EnvelopeFields {
     /** Followers do not hear each other, so a new leader waits this long for the flags of the other voters. */
@@ -55,7 +56,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
 
     @Override
     protected State state() {
-        if (refusal.isPresent()) {
+        if (awaitsSpace()) {
             return State.BUSY;
         }
         return isEnoughEverywhere() ? State.IDLE : State.WATCHING;
@@ -63,23 +64,30 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
 
     @Override
     protected long wakeAt(long nowNanos) {
-        return pollWhile(refusal.isPresent(), nowNanos);
+        return pollWhile(awaitsSpace(), nowNanos);
+    }
+
+    /** The group must not sleep meanwhile, because only frames tell the others that space has returned. */
+    private boolean awaitsSpace() {
+        return refusal.isPresent() || disk.state() == SpaceState.RELEASED;
     }
 
     @Override
     public int flagsFor(PeerId to) {
-        return PeerFlag.LOW_SPACE.bitIf(disk.isLow()) | PeerFlag.REFUSING.bitIf(isRefusing);
+        boolean isReleased =
+                disk.state() == SpaceState.RELEASED && loop.progress().role() == Role.FOLLOWER;
+        return PeerFlag.LOW_SPACE.bitIf(isLow(self)) | PeerFlag.REFUSING.bitIf(isRefusing || isReleased);
     }
 
     /** Returns whether no member reports a nearly full disk. */
     public boolean isEnoughEverywhere() {
-        return !disk.isLow()
+        return !disk.state().isNearlyFull()
                 && !loop.peers().anyReports(PeerFlag.LOW_SPACE)
                 && !loop.peers().anyReports(PeerFlag.REFUSING);
     }
 
     public boolean isLow(PeerId peer) {
-        return peer.equals(self) ? disk.isLow() : has(peer, PeerFlag.LOW_SPACE);
+        return peer.equals(self) ? disk.state().refusesCommands() : has(peer, PeerFlag.LOW_SPACE);
     }
 
     private boolean has(PeerId peer, PeerFlag flag) {
@@ -93,7 +101,22 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
 
     /** Returns whether this leader may append commands. */
     public boolean allowsCommands() {
-        return !isRefusing && !disk.isFull();
+        return !isRefusing && disk.state() != SpaceState.FULL;
+    }
+
+    /** Returns false while this leader or a follower keeps its released space for the deletions of the application. */
+    public boolean allowsMigration() {
+        return disk.state() != SpaceState.RELEASED && !loop.peers().anyReports(PeerFlag.REFUSING);
+    }
+
+    /** Returns what an operator should know about the disks. Any thread. */
+    public Optional<String> advice() {
+        if (refusal.isPresent()) {
+            return refusal.map(reason -> "commands fail with NoSpace, because " + reason);
+        }
+        return disk.state() == SpaceState.RELEASED
+                ? Optional.of("the disk of " + self + " is nearly full, and its reserve is released; delete data now")
+                : Optional.empty();
     }
 
     @Override
@@ -149,7 +172,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         return progress.leader()
                 .filter(leader -> has(leader, PeerFlag.REFUSING))
                 .map(leader -> "the disks of too many voters are nearly full; the leader " + leader + " knows which")
-                .or(() -> disk.isLow()
+                .or(() -> isLow(self)
                         ? Optional.of("the disk of " + self + " is nearly full; free some space or use another replica")
                         : Optional.empty());
     }

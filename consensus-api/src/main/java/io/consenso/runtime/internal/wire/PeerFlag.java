@@ -7,7 +7,7 @@ public enum PeerFlag {
     /** The sender has too little space. */
     LOW_SPACE(1),
 
-    /** The sender leads, and too few voters have space. */
+    /** From a leader: too few voters have space. From a follower: its reserve is released, so migrations must wait. */
     REFUSING(2),
 
     /** The sender knows no leader, has not caught up after a start or a snapshot, may have diverged, or cannot serve. */

@@ -17,7 +17,7 @@ class GroupSpaceTest {
         List<Entry> mebibyte = List.of(new Entry(1, 1, Entry.Kind.COMMANDS, Bytes.wrap(new byte[1 << 20])));
         for (int shortage = 0; shortage < 2; shortage++) {
             reserve.written(SpaceReserve.GRACE_BYTES);
-            reserve.onSpaceCheck(false);
+            reserve.onSpaceCheck(false, new StateDisk() {});
             int admitted = 0;
             for (int group = 0; group < 256; group++) {
                 var space = new GroupSpace(reserve, "group" + group);
@@ -26,7 +26,7 @@ class GroupSpaceTest {
                 admitted += space.tryAdmit(mebibyte) ? 1 : 0;
             }
             assertThat(admitted).isEqualTo(4);
-            reserve.onSpaceCheck(true);
+            reserve.onSpaceCheck(true, new StateDisk() {});
         }
     }
 

@@ -8,6 +8,7 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.Progress;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.race.Racy;
 import io.consenso.runtime.internal.core.Holds;
@@ -273,7 +274,7 @@ public final class ProposalBatcher implements EntryAppender {
         return progress.role() == Role.LEADER
                 && progress.successor().isEmpty()
                 && !tail.isFullWith(0)
-                && (isExpiry ? context.space().allowsExpiry() : !context.space().isFull());
+                && (isExpiry ? context.space().allowsExpiry() : context.space().state() != SpaceState.FULL);
     }
 
     boolean mayProposeCommands() {

@@ -169,7 +169,7 @@ public final class ReplicaLoop<M> implements TaskContext {
     private void activateDue(long now) {
         tasks.activateDue(now);
         // Not only after a change: space may return during one run, and be gone again before the next.
-        boolean isDiskLow = reserve.isLow();
+        boolean isDiskLow = reserve.state().isNearlyFull();
         if (isDiskLow || wasDiskLow) {
             wasDiskLow = isDiskLow;
             activateAll();

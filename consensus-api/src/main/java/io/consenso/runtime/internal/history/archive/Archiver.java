@@ -205,7 +205,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         if (missingSince > 0) {
             schedule.lacks(clock.millisAtLeast().orElse(0) - missingSince, nowNanos);
         }
-        if (context.space().isLow()) {
+        if (context.space().state().refusesCommands()) {
             // Not on a worker of the archive, because all of them may hang.
             known.snapshots().replacedUpload().ifPresent(upload -> apply.lane().defer(upload::close));
         }

@@ -4,7 +4,7 @@
  * Loads RocksDB, gives it paths that it can use, and tells why the use of a file has failed. Start with {@code
  * Diagnosis} and {@code Platform}.
  *
- * <p>This is the only internal package that both halves of the module share. The packages {@code log.*} implement
+ * <p>Both halves of the module share only this package and {@code space}. The packages {@code log.*} implement
  * {@code RocksStorage}: the logs and snapshots of all groups. The packages {@code state.*} implement {@code
  * RocksStateMachine}: the tables of an application. Each half has its own databases, and neither imports the other.
  */

@@ -101,8 +101,6 @@ public final class GrowingStateScenario implements Scenario {
         }
 
         void run() throws Exception {
-            // This member is full first, and must catch up from the log of the others.
-            Files.write(volumes.reach(cluster.path("c")).resolve("ballast"), new byte[16 << 20]);
             long albums = fill();
             print(
                     "  rows take %d %% of a volume, and %d %% at the first refusal",
@@ -116,16 +114,7 @@ public final class GrowingStateScenario implements Scenario {
             }
             long began = System.nanoTime();
             complete("the deletions", LongStream.range(0, albums).filter(album -> album % 2 == 0), Bytes::ofLong);
-            // As the manual says: the albums that this member had missed may have taken the released space.
-            long[] releasedAt = {began};
-            cluster.await("the deletions on all nodes", Duration.ofMillis(200), () -> {
-                if (System.nanoTime() - releasedAt[0] >= 2 * LASTING.toNanos()) {
-                    releasedAt[0] = System.nanoTime();
-                    print("  released more of the reserve of c");
-                    releaseReserve("c");
-                }
-                return haveCaughtUp();
-            });
+            cluster.await("the deletions on all nodes", Duration.ofMillis(200), this::haveCaughtUp);
             // This is more than the reserve, so it fits only if the space of the deleted rows returns.
             long end = albums + albums / 3;
             complete("new albums", LongStream.range(albums, end), PhotoNode::album);

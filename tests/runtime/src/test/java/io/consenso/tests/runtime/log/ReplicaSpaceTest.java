@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.spi.Log;
 import io.consenso.spi.StorageFullException;
 import io.consenso.testkit.simulation.ForwardingStorage;
@@ -69,6 +71,29 @@ class ReplicaSpaceTest extends ReplicaTest {
             assertAllAgree();
             assertThat(texts(leader)).hasSize(5);
         }
+    }
+
+    @Test
+    void aGroupThatRefusesCommandsSaysSoAndStaysReady() {
+        PeerId leader = start(3);
+        propose(leader, "a");
+        cluster.peers().forEach(peer -> node(peer).disk().lowOnSpace(true));
+        propose(leader, "in the reserve");
+        run(5_000);
+
+        for (PeerId peer : cluster.peers()) {
+            String refusal = failureOf(send(peer, "b")).getMessage();
+            String advice = replica(peer).advice().orElseThrow();
+            assertThat(advice).startsWith("commands fail with NoSpace, because ");
+            assertThat(refusal).contains(advice.substring(advice.indexOf("the disk")));
+            assertThat(ReplicaFigures.of(replica(peer)).read(Metric.DISK_SPACE_STATE))
+                    .isEqualTo(3);
+            assertThat(replica(peer).health().isReady()).isTrue();
+        }
+
+        cluster.peers().forEach(peer -> node(peer).disk().lowOnSpace(false));
+        run(2_000);
+        cluster.peers().forEach(peer -> assertThat(replica(peer).advice()).isEmpty());
     }
 
     @Test

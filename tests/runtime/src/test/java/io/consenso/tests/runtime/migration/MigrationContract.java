@@ -13,8 +13,12 @@ import io.consenso.ReplicatedState;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.client.StateDigest;
+import io.consenso.internal.disk.BudgetedDisk;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.Replica;
+import io.consenso.spi.StateDisk;
+import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ClusterTest;
@@ -25,6 +29,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +44,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What holds for the migrations of every kind of state. Converting a row takes a millisecond. */
 abstract class MigrationContract extends ClusterTest<ReplicatedState> {
@@ -145,6 +152,47 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
             write(via, random.longs(jobs, 0, 2 * JOBS).boxed().toList(), true);
             run(10);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMigrationLeavesReleasedSpaceToTheCommands(boolean isOnLeader) {
+        Set<PeerId> released = new HashSet<>();
+        prepare(3, 1);
+        cluster.storage((node, storage) -> new ForwardingStorage(storage) {
+            @Override
+            public StateDisk stateDisk() {
+                return new BudgetedDisk() {
+                    @Override
+                    public SpaceState state() {
+                        return released.contains(node.peer()) ? SpaceState.RELEASED : SpaceState.ENOUGH;
+                    }
+
+                    @Override
+                    public void sync(Path path) throws IOException {
+                        storage.stateDisk().sync(path);
+                    }
+                };
+            }
+        });
+        startOld();
+        PeerId leader = upgrade(2);
+        PeerId full = isOnLeader ? leader : others(leader).get(0);
+        rowTime = Duration.ofMillis(10);
+        released.add(full);
+        run(2_000);
+        long done = rowsDone(leader);
+
+        write(leader, List.of(0L), true);
+        awaitReplies();
+        run(20_000);
+
+        assertThat(done).isPositive().isEqualTo(rowsDone(leader));
+        assertThat(replica(full).advice().orElse("")).contains("its reserve is released");
+        released.clear();
+        runUntil(() -> cluster.peers().stream()
+                .allMatch(peer -> replica(peer).migration().isEmpty()));
+        assertJobs(2);
     }
 
     @Test

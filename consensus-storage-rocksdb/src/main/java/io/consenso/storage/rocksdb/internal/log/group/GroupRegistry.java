@@ -10,10 +10,10 @@ import io.consenso.storage.rocksdb.internal.log.format.GroupNames;
 import io.consenso.storage.rocksdb.internal.log.journal.GroupChange;
 import io.consenso.storage.rocksdb.internal.log.snapshot.SnapshotDirectory;
 import io.consenso.storage.rocksdb.internal.log.snapshot.SnapshotOwner;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
-import io.consenso.storage.rocksdb.internal.log.space.StateVolume;
 import io.consenso.storage.rocksdb.internal.log.table.LogTable;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.StateVolume;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ public final class GroupRegistry implements LogWriter.Logs {
     private Group newGroup(RocksLog log) throws IOException {
         SnapshotOwner owner = new SnapshotOwner(storageId, log.number());
         Path path = snapshotsOf(log.group(), log.number());
-        return new Group(log, resources.add(new SnapshotDirectory(path, owner, log, budget.forSnapshots())));
+        return new Group(log, resources.add(new SnapshotDirectory(path, owner, log, budget)));
     }
 
     private Path snapshotsOf(String name, int number) {

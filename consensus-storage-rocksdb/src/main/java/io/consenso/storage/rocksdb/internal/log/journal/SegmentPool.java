@@ -11,8 +11,8 @@ import io.consenso.storage.rocksdb.internal.file.BusyFiles;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.Logging;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget.Use;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -114,7 +114,7 @@ public final class SegmentPool implements Closeable {
             if (free.isEmpty()
                     && segment.size() > 0
                     && segment.isAllocated()
-                    && !budget.allows(Use.GROWING, segmentBytes)) {
+                    && !budget.allows(Use.LOG_GROWTH, segmentBytes)) {
                 // Keep this segment as the spare even if its size is unusual, because there is no space for a new one.
                 free.add(segment);
             } else {
@@ -298,12 +298,13 @@ public final class SegmentPool implements Closeable {
         int unused = checkpoint.countUnused(needed);
         long bytes = bytesOf(needed) + size;
         boolean isAllowed = bytes <= budget.journalBytesMax();
-        deleteFree(budget.isShort(bytes, size) ? 0 : budget.journalBytesMax() - bytes);
+        boolean mayGrow = budget.allows(Use.LOG_HISTORY, bytes + size);
+        deleteFree(mayGrow ? budget.journalBytesMax() - bytes : 0);
         // Only a segment with a successor can be recycled, because the last one still receives records.
         if (needed.size() <= 1) {
             return create(size);
         }
-        if (isAllowed && (unused == 0 || size > segmentBytes) && !budget.isShort(bytes, size)) {
+        if (isAllowed && (unused == 0 || size > segmentBytes) && mayGrow) {
             try {
                 return create(size);
             } catch (IOException e) {
@@ -315,7 +316,7 @@ public final class SegmentPool implements Closeable {
             }
         }
         try {
-            recycle(needed, Math.max(1, unused), Use.GROWING);
+            recycle(needed, Math.max(1, unused), Use.LOG_GROWTH);
             return null;
         } catch (IOException e) {
             if (!isAllowed || executor.isShutdown()) {
@@ -341,7 +342,7 @@ public final class SegmentPool implements Closeable {
     public void releaseUnused() throws IOException {
         run(() -> {
             List<Segment> needed = needed();
-            recycle(needed, checkpoint.countUnused(needed), Use.FREEING);
+            recycle(needed, checkpoint.countUnused(needed), Use.CLEANUP);
             deleteFree(0);
         });
     }
@@ -363,7 +364,7 @@ public final class SegmentPool implements Closeable {
             run(() -> {
                 List<Segment> needed = needed();
                 if (needed.get(0) == segment) {
-                    recycle(needed, Math.max(1, checkpoint.countUnused(needed)), Use.FREEING);
+                    recycle(needed, Math.max(1, checkpoint.countUnused(needed)), Use.CLEANUP);
                     deleteFree(0);
                 }
             });
@@ -449,12 +450,12 @@ public final class SegmentPool implements Closeable {
     /** Returns a segment for the start of the storage, which may use the last free bytes. */
     private Segment createFirst(long bytes) throws IOException {
         long size = Math.max(bytes, segmentBytes);
-        return budget.allows(Use.FREEING, size) ? createFile(size) : createSmall(bytes);
+        return budget.allows(Use.CLEANUP, size) ? createFile(size) : createSmall(bytes);
     }
 
     private Segment createSmall(long bytes) throws IOException {
         long size = Math.max(bytes, Math.min(segmentBytes, SpaceBudget.OVERHEAD_BYTES));
-        budget.require(Use.FREEING, size);
+        budget.require(Use.CLEANUP, size);
         try {
             return createFile(size);
         } catch (IOException e) {
@@ -463,7 +464,7 @@ public final class SegmentPool implements Closeable {
     }
 
     private Segment create(long bytes) throws IOException {
-        budget.require(Use.GROWING, bytes);
+        budget.require(Use.LOG_GROWTH, bytes);
         return createFile(bytes);
     }
 

@@ -11,10 +11,10 @@ import io.consenso.storage.rocksdb.internal.log.format.Keys;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalRun;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget.Use;
 import io.consenso.storage.rocksdb.internal.log.table.LogDatabase;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +27,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
- * Frees space when the {@link SpaceBudget} says that it is short, and after groups were removed. Its thread runs once
+ * Frees space when it is <i>short</i>, and after groups were removed. It is short when the {@link SpaceBudget} has no
+ * room for a second copy of the logs, so that RocksDB could not rewrite its tables. The thread runs once
  * per second and after each new file of the journal, so it needs no write, and it repeats each step that has failed.
  *
  * <p>The storage deletes files of its journal, and compacts RocksDB if the result fits. Meanwhile it refuses commands
@@ -145,14 +146,15 @@ public final class Reclaimer implements Closeable {
 
     /** Takes the steps that are due. Returns whether space was short. */
     public synchronized boolean runOnce() throws IOException {
-        boolean isLow = pool.takeRefusal();
-        isLow |= !budget.measure();
         // In this order, no group that is counted as removed is among the logs.
         long removed = removedBytes.get();
-        long snapshotBytes = groups.largestSnapshotBytes();
-        boolean isShort = isLow || budget.isShort(pool.usedBytes() + database.bytes(), snapshotBytes);
+        long logBytes = pool.usedBytes() + database.bytes() + groups.largestSnapshotBytes();
+        budget.setLogBytes(logBytes);
+        boolean isLow = pool.takeRefusal();
+        isLow |= budget.measure().refusesCommands();
+        boolean isShort = isLow || !budget.allows(Use.LOG_HISTORY, logBytes);
         // The log grows while RocksDB compacts, and stopping a compaction takes time.
-        boolean mayCompact = !isShort && !budget.isShort(pool.usedBytes() + 2 * database.bytes(), snapshotBytes);
+        boolean mayCompact = !isShort && budget.allows(Use.LOG_HISTORY, logBytes + database.bytes());
         attempt(() -> database.allowCompactions(mayCompact));
         if ((!mayCompact || removed >= GARBAGE_BYTES_MIN) && reclaim(groups.logs(), isShort, isLow)) {
             removedBytes.addAndGet(-removed);
@@ -165,7 +167,7 @@ public final class Reclaimer implements Closeable {
 
     /** Returns false if a step has failed. */
     private boolean reclaim(List<RocksLog> logs, boolean isShort, boolean isLow) throws IOException {
-        if (!budget.allows(Use.FREEING, 0)) {
+        if (!budget.allows(Use.CLEANUP, 0)) {
             // The steps that free space need some free space themselves.
             long bytes = Math.min(4 * SpaceBudget.OVERHEAD_BYTES, budget.segmentBytes() / 4);
             attempt(() -> pool.shortenSpare(bytes, budget.segmentBytes() - 2 * bytes));
@@ -202,7 +204,7 @@ public final class Reclaimer implements Closeable {
         long total = usages.stream().mapToLong(Usage::bytes).sum();
         long missing = total / (isLow ? 1 : 2);
         long least = total >= MANY_LOGS_BYTES ? MANY_LOGS_BYTES_MIN : isLow ? LOG_BYTES_MIN : GARBAGE_BYTES_MIN;
-        long free = budget.freeBytes();
+        long free = budget.roomFor(Use.CLEANUP) + SpaceBudget.OVERHEAD_BYTES;
         for (Usage usage : usages) {
             if (missing <= 0 || usage.bytes() < least) {
                 return;
@@ -218,7 +220,7 @@ public final class Reclaimer implements Closeable {
     private void shrinkJournal(List<Usage> usages, boolean isLow) throws IOException {
         // Each write takes whole blocks of the journal, so small entries take much less space in RocksDB.
         boolean isSparse = usages.stream().mapToLong(Usage::journalBytes).sum() < pool.usedBytes() / 2;
-        if (isSparse && pool.isFillingLargeSegment() && pool.hasSpare() && budget.allows(Use.FREEING, 0)) {
+        if (isSparse && pool.isFillingLargeSegment() && pool.hasSpare() && budget.allows(Use.CLEANUP, 0)) {
             groups.tryEndSegment();
         }
         if (pool.hasUnused()) {
@@ -235,7 +237,7 @@ public final class Reclaimer implements Closeable {
         remainingBytes = Math.max(0, Math.min(remainingBytes, bytes - needed));
         long garbage = bytes - needed - remainingBytes;
         if (garbage >= Math.max(GARBAGE_BYTES_MIN, bytes / (isLow ? 16 : 4)) || database.newTables() >= TABLES_MAX) {
-            budget.require(Use.FREEING, needed);
+            budget.require(Use.CLEANUP, needed);
             // RocksDB learns the floors only now.
             pool.releaseUnused();
             compact(needed);
@@ -249,16 +251,16 @@ public final class Reclaimer implements Closeable {
         for (RocksLog log : groups.logs()) {
             needed += tableBytes(log, log.floor().index() + 1);
         }
-        budget.require(Use.FREEING, needed);
+        budget.require(Use.CLEANUP, needed);
         compact(needed);
     }
 
     private void compact(long neededBytes) throws IOException {
-        budget.claim(neededBytes);
+        budget.claimForLog(neededBytes);
         try {
             database.compact();
         } finally {
-            budget.claim(0);
+            budget.claimForLog(0);
         }
     }
 

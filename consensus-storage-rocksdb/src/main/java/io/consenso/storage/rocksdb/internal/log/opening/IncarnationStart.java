@@ -12,7 +12,7 @@ import io.consenso.storage.rocksdb.internal.log.journal.GroupChange;
 import io.consenso.storage.rocksdb.internal.log.journal.Journal;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalRecord;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ public record IncarnationStart(
         opened.mark().put(journal.sequence());
         opened.mark().sync();
         writeIdentity(next);
-        if (!budget.allows(SpaceBudget.Use.FREEING, 0)) {
+        if (!budget.allows(SpaceBudget.Use.CLEANUP, 0)) {
             keepBlockForNextStart();
         }
         opened.mark().stamp();

@@ -12,7 +12,7 @@ import io.consenso.storage.rocksdb.SnapshotNames;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.Logging;
 import io.consenso.storage.rocksdb.internal.file.MissingFiles;
-import io.consenso.storage.rocksdb.internal.log.space.DiskReserve;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +39,7 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
     private final Path directory;
     private final SnapshotOwner owner;
     private final LogView log;
-    private final DiskReserve reserve;
+    private final SpaceBudget budget;
     private volatile @Nullable StoredSnapshot newest;
     private volatile @Nullable IOException damage;
     private @Nullable SnapshotWriter creating;
@@ -51,16 +51,16 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
      *
      * @throws IOException if the directory cannot be read. A damaged snapshot is reported later, by {@link #latest}
      */
-    public SnapshotDirectory(Path directory, SnapshotOwner owner, LogView log, DiskReserve reserve) throws IOException {
-        this(directory, owner, log, reserve, false);
+    public SnapshotDirectory(Path directory, SnapshotOwner owner, LogView log, SpaceBudget budget) throws IOException {
+        this(directory, owner, log, budget, false);
     }
 
-    private SnapshotDirectory(Path directory, SnapshotOwner owner, LogView log, DiskReserve reserve, boolean isClosed)
+    private SnapshotDirectory(Path directory, SnapshotOwner owner, LogView log, SpaceBudget budget, boolean isClosed)
             throws IOException {
         this.owner = owner;
         this.directory = directory;
         this.log = log;
-        this.reserve = reserve;
+        this.budget = budget;
         this.isClosed = isClosed;
         if (!MissingFiles.isMissing(directory) && Files.isDirectory(directory)) {
             if (!isClosed) {
@@ -73,7 +73,7 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
 
     /** Finds the newest snapshot, for reading. The result is closed, so it never writes or deletes a file. */
     public static SnapshotDirectory readOnly(Path directory, SnapshotOwner owner, LogView log) throws IOException {
-        return new SnapshotDirectory(directory, owner, log, DiskReserve.of(directory, 0), true);
+        return new SnapshotDirectory(directory, owner, log, SpaceBudget.of(directory), true);
     }
 
     private void deleteUnfinished() throws IOException {
@@ -89,8 +89,8 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
         return owner;
     }
 
-    DiskReserve reserve() {
-        return reserve;
+    SpaceBudget budget() {
+        return budget;
     }
 
     private Path createFile() {

@@ -139,7 +139,7 @@ final class SnapshotWriter implements Writing {
     /** Checks that there is enough disk space. Call this before writing the next {@code next} bytes. */
     private void checkReserve(int next) throws IOException {
         long length = Math.max(position + next, expected.map(Stored::length).orElse(0L));
-        directory.reserve().check(path, length, length - position);
+        directory.budget().requireSnapshot(path, length, length - position);
         checkedAt = position + next;
     }
 

@@ -10,7 +10,7 @@ import io.consenso.storage.rocksdb.internal.log.format.StorageRecord;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentReader;
-import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -92,7 +92,7 @@ public final class Checkpoint implements SegmentPool.Checkpoints {
             }
         }
         // The few entries of elections must find room as long as there is any.
-        budget.require(rebuilds || bytes < SpaceBudget.OVERHEAD_BYTES ? SpaceBudget.Use.FREEING : use, bytes);
+        budget.require(rebuilds || bytes < SpaceBudget.OVERHEAD_BYTES ? SpaceBudget.Use.CLEANUP : use, bytes);
         // The entries of different groups alternate in a segment, so it is read completely.
         SegmentReader reader = new SegmentReader(Integer.MAX_VALUE);
         try (WriteBatch batch = new WriteBatch()) {

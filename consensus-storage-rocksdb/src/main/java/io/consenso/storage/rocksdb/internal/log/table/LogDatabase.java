@@ -11,12 +11,12 @@ import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
 import io.consenso.storage.rocksdb.internal.file.Platform;
 import io.consenso.storage.rocksdb.internal.file.TableFormat;
+import io.consenso.storage.rocksdb.internal.space.ManualCompactions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Properties;
@@ -25,7 +25,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
@@ -80,8 +79,7 @@ public final class LogDatabase implements AutoCloseable {
     /** Changed with the monitor held. */
     private volatile Mode mode;
 
-    /** The options of the running {@link #compact}. Its own monitor keeps them open. */
-    private final List<CompactRangeOptions> compactions = new ArrayList<>(1);
+    private final ManualCompactions compactions = new ManualCompactions();
 
     private volatile boolean mayCompact = true;
     private volatile boolean isDamaged;
@@ -300,18 +298,10 @@ public final class LogDatabase implements AutoCloseable {
 
     /** Rewrites all tables without the deleted keys. Needs space for the other keys. Call this after a write. */
     public void compact() throws IOException {
-        try (Shared ignored = enter();
-                CompactRangeOptions all = new CompactRangeOptions()) {
-            all.setAllowWriteStall(true).setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
-            try {
-                synchronized (compactions) {
-                    compactions.add(all);
-                }
-                db.compactRange(db.getDefaultColumnFamily(), null, null, all);
-            } finally {
-                synchronized (compactions) {
-                    compactions.clear();
-                }
+        try (Shared ignored = enter()) {
+            if (!compactions.run(
+                    db, db.getDefaultColumnFamily(), null, null, BottommostLevelCompaction.kForceOptimized)) {
+                throw new IOException("the compaction of RocksDB was cancelled");
             }
         } catch (RocksDBException e) {
             noteIfDamage(e);
@@ -321,11 +311,7 @@ public final class LogDatabase implements AutoCloseable {
 
     /** Makes a running {@link #compact} fail soon. */
     public void cancelCompaction() {
-        synchronized (compactions) {
-            for (CompactRangeOptions running : compactions) {
-                running.setCanceled(true);
-            }
-        }
+        compactions.cancel();
     }
 
     /** Deletes the files that RocksDB writes only for people: its options and its old log. This frees a few blocks. */
@@ -482,7 +468,7 @@ public final class LogDatabase implements AutoCloseable {
     /** Waits until all reads and writes have ended, then closes the database. Idempotent. */
     @Override
     public void close() {
-        cancelCompaction();
+        compactions.stop();
         lifecycle.writeLock().lock();
         try {
             if (!closed) {

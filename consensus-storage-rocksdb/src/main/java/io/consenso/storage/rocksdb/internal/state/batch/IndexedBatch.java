@@ -52,6 +52,7 @@ public final class IndexedBatch {
     private long savedBytes;
     private long unsavedBytes;
     private boolean expectsMigration;
+    private boolean hasDeletions;
 
     public IndexedBatch(StateDatabase database) {
         this.database = database;
@@ -251,7 +252,13 @@ public final class IndexedBatch {
             var row = new Row(key, isDeletion(value) ? null : value);
             saved.computeIfAbsent(family, name -> new BufferedRows()).add(row);
             savedBytes += row.heapBytes();
+            hasDeletions |= isDeletion(value);
         });
+    }
+
+    /** Returns whether the saved writes may include deletions, which free no space until they are written. */
+    public boolean hasSavedDeletions() {
+        return hasDeletions;
     }
 
     /** Undoes the writes after the save point. */
@@ -274,6 +281,7 @@ public final class IndexedBatch {
     private void discard(Map<String, BufferedRows> buffer, String family) {
         BufferedRows buffered = buffer.remove(family);
         savedBytes -= buffered == null ? 0 : buffered.heapBytes();
+        hasDeletions &= savedBytes > 0;
         database.setBuffered(savedBytes);
     }
 

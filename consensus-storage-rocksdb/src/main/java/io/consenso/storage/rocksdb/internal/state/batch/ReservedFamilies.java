@@ -112,6 +112,16 @@ public final class ReservedFamilies implements ReservedRows {
     }
 
     @Override
+    public boolean buffersDeletions() {
+        return database.get().isPresent() && batch.get().hasSavedDeletions();
+    }
+
+    @Override
+    public void writeBuffered() {
+        batch.get().write();
+    }
+
+    @Override
     public ExpiringKeys idempotencyKeys() {
         return keys.get();
     }

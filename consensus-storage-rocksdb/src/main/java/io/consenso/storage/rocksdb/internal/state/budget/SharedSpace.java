@@ -3,10 +3,12 @@
 package io.consenso.storage.rocksdb.internal.state.budget;
 
 import io.consenso.ForeignText;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.spi.Surroundings;
 import io.consenso.storage.rocksdb.internal.file.Logging;
-import io.consenso.storage.rocksdb.internal.file.SharedVolume;
-import io.consenso.storage.rocksdb.internal.file.SharedVolume.Pressure;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget.States;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the databases of a node from filling their volume, because a write without space ends a database. Its thread
- * runs while a database is open. Thread-safe.
+ * Tells the {@link SpaceBudget} what the databases of a node take, and keeps their compactions within its room, because
+ * a write without space ends a database. Its thread runs while a database is open. Thread-safe.
  *
  * <ul>
- *   <li>The databases <i>claim</i> the space for their memtables and their two largest compactions, because RocksDB
- *       runs two at a time. Commands are refused before they take that space.
- *   <li>A compaction frees nothing while a snapshot links its input, so a series of them can use up the claim. Then all
- *       compactions are <i>held</i>, until the runtime has replaced the snapshots.
- *   <li>Under {@link Pressure}, a second thread <i>sweeps</i> deleted rows out of the files, in steps that fit the claim.
+ *   <li>A compaction frees nothing while a snapshot links its input, so a series of them can use up the claim. Then
+ *       automatic compactions are <i>held</i>, until the runtime has replaced the snapshots.
+ *   <li>Manual compactions wait for that too. If it does not help, they are tried anyway, because they may write much
+ *       less than they read, and can be cancelled.
+ *   <li>While space is scarce, a second thread <i>sweeps</i> deleted rows out of the files.
  * </ul>
  *
  * <p>RocksDB's {@code SstFileManager} does not know the links. It also counts each compaction that it holds back as an
@@ -35,46 +37,62 @@ public final class SharedSpace {
     private static final Logger LOG = ForeignText.logger(Logging.STATE_NAME);
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(5).toNanos();
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
-    private static final long SMALL_MARGIN_BYTES = 16 << 20;
 
-    private final SharedVolume volume;
+    /** Long enough for the runtime to replace the snapshots. */
+    private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final SpaceBudget budget;
     private final List<Database> databases = new CopyOnWriteArrayList<>();
-
-    /** Whether the whole claim is free, so that a compaction may begin. */
-    private volatile boolean hasRoom;
 
     /** Guarded by this. */
     private @Nullable Thread watcher;
 
     // Only the watcher writes these.
     private @Nullable Thread sweeper;
-    private volatile boolean isHolding;
+    private long retryAtNanos = System.nanoTime();
+    private volatile Admitted admitted = Admitted.ALL;
+
+    /** Which compactions may begin. */
+    private enum Admitted {
+        ALL,
+        MANUAL,
+        NONE
+    }
 
     /** A database. Its methods do nothing once it is closed, and leave errors to its owner. */
     public interface Database {
-        /** Returns the size of the memtables, and adds the sizes of the compactions that may come next. */
-        long measure(List<Long> compactions);
+        Usage measure();
 
         boolean isHeld();
 
-        /** Aborts all compactions and waits for their end, or allows them again. */
+        /** Keeps automatic compactions from beginning, or allows them again. */
         void setHeld(boolean isHeld);
 
+        void cancelManualCompactions();
+
+        /** Aborts all running compactions, and waits for their end. */
+        void abortCompactions();
+
         /** Takes the next step of a sweep, and begins one if that pays. Returns false if there is nothing to do. */
-        boolean sweep(Pressure pressure);
+        boolean sweep();
     }
 
-    SharedSpace(SharedVolume volume) {
-        this.volume = volume;
+    /** @param compactions the sizes of the compactions that may come next */
+    public record Usage(long storedBytes, long memtableBytes, List<Long> compactions, boolean runsAutoCompaction) {
+        public static final Usage NONE = new Usage(0, 0, List.of(), false);
     }
 
-    public long volumeBytes() {
-        return volume.totalBytes();
+    SharedSpace(SpaceBudget budget) {
+        this.budget = budget;
     }
 
-    /** Returns whether all compactions are held for lack of space. */
-    public boolean isHolding() {
-        return isHolding;
+    public SpaceBudget budget() {
+        return budget;
+    }
+
+    /** Returns whether a manual compaction may begin now. */
+    public boolean admitsManualCompaction() {
+        return admitted != Admitted.NONE;
     }
 
     public synchronized void add(Database database) {
@@ -101,7 +119,7 @@ public final class SharedSpace {
     private synchronized boolean endIfUnused() {
         if (databases.isEmpty()) {
             watcher = null;
-            volume.claimForStates(0);
+            budget.setStates(States.NONE);
         }
         return watcher == null;
     }
@@ -112,7 +130,7 @@ public final class SharedSpace {
             try {
                 pauseNanos = look();
             } catch (InterruptedException | RuntimeException | OutOfMemoryError e) {
-                LOG.debug("{}: cannot check the space of the states; trying again", volume, e);
+                LOG.debug("{}: cannot check the space of the states; trying again", budget, e);
             }
             LockSupport.parkNanos(pauseNanos);
         }
@@ -120,37 +138,72 @@ public final class SharedSpace {
 
     /** Returns the pause before the next look, in nanoseconds. */
     private long look() throws InterruptedException {
-        List<Long> compactions = new ArrayList<>();
-        long memtables = 0;
-        for (Database database : databases) {
-            memtables += database.measure(compactions);
+        List<Database> compacting = new ArrayList<>();
+        States states = measure(compacting);
+        budget.setStates(states);
+        long room = budget.roomFor(compacting.isEmpty() ? Use.MANUAL_COMPACTION : Use.AUTO_COMPACTION_REST);
+        long spare = budget.roomFor(Use.AUTO_COMPACTION);
+        long now = System.nanoTime();
+        if (room < 0 || (spare < 0 && admitted == Admitted.ALL)) {
+            retryAtNanos = now + RETRY_NANOS;
         }
-        compactions.sort(Comparator.reverseOrder());
-        long largest = compactions.stream().limit(2).mapToLong(bytes -> bytes).sum();
-        // An aborted compaction writes up to a thousand more rows, which is much of a small compaction.
-        long margin = Math.max(largest / 4, Math.min(largest * 2 / 3, SMALL_MARGIN_BYTES));
-        volume.claimForStates(memtables + largest + margin);
-        long spare = volume.freeBytes() - volume.floorBytes() - memtables - margin;
-        hasRoom = spare >= largest;
-        isHolding = isHolding ? !hasRoom : spare < 0;
-        applyHold();
-        if ((sweeper == null || !sweeper.isAlive()) && volume.pressure() != Pressure.NONE) {
+        // Without the margin, a compaction that was just aborted would begin again at once.
+        boolean isEarly = now - retryAtNanos < 0;
+        if (spare >= (isEarly ? states.marginBytes() : 0)) {
+            admitted = Admitted.ALL;
+        } else {
+            admitted = isEarly || !compacting.isEmpty() ? Admitted.NONE : Admitted.MANUAL;
+        }
+        if (room < 0) {
+            databases.forEach(Database::cancelManualCompactions);
+        }
+        holdAndAbort(room < 0 ? compacting : List.of());
+        if ((sweeper == null || !sweeper.isAlive()) && budget.state() != SpaceState.ENOUGH) {
             sweeper = start("consenso-state-sweep", this::sweep);
         }
-        // Compactions write less than one byte in a nanosecond.
-        return Math.max(PAUSE_NANOS_MIN, Math.min(PAUSE_NANOS_MAX, isHolding ? PAUSE_NANOS_MAX / 10 : spare));
+        // Compactions and commands write less than one byte in a nanosecond.
+        long untilHeld = admitted == Admitted.ALL ? spare : PAUSE_NANOS_MAX / 10;
+        long pause = room < 0 ? PAUSE_NANOS_MAX / 10 : Math.min(room, untilHeld);
+        return Math.max(
+                PAUSE_NANOS_MIN, Math.min(budget.awaitsDeletions() ? PAUSE_NANOS_MAX / 10 : PAUSE_NANOS_MAX, pause));
+    }
+
+    /** Adds the databases that run an automatic compaction to the list. */
+    private States measure(List<Database> compacting) {
+        List<Long> compactions = new ArrayList<>();
+        long stored = 0;
+        long memtables = 0;
+        for (Database database : databases) {
+            Usage usage = database.measure();
+            stored += usage.storedBytes();
+            memtables += usage.memtableBytes();
+            compactions.addAll(usage.compactions());
+            if (usage.runsAutoCompaction()) {
+                compacting.add(database);
+            }
+        }
+        compactions.sort(Comparator.reverseOrder());
+        return new States(
+                stored,
+                memtables,
+                compactions.stream().limit(2).mapToLong(bytes -> bytes).sum());
     }
 
     /**
-     * Stops or resumes the compactions of all databases, with one thread for each database. An abort blocks until the
-     * queued compactions of its database have left the shared pool. If we aborted one database at a time, it would wait
-     * for the compactions of the others, while they fill the disk.
+     * Uses one thread for each database. An abort blocks until the queued compactions of its database have left the
+     * shared pool. If we aborted one database at a time, it would wait for the compactions of the others, while they
+     * fill the disk.
      */
-    private void applyHold() throws InterruptedException {
-        boolean isHeld = isHolding;
+    private void holdAndAbort(List<Database> aborted) throws InterruptedException {
+        boolean isHeld = admitted != Admitted.ALL;
         List<Thread> changes = databases.stream()
-                .filter(database -> database.isHeld() != isHeld)
-                .map(database -> start("consenso-state-hold", () -> database.setHeld(isHeld)))
+                .filter(database -> database.isHeld() != isHeld || aborted.contains(database))
+                .map(database -> start("consenso-state-hold", () -> {
+                    database.setHeld(isHeld);
+                    if (aborted.contains(database)) {
+                        database.abortCompactions();
+                    }
+                }))
                 .toList();
         for (Thread change : changes) {
             change.join();
@@ -161,9 +214,9 @@ public final class SharedSpace {
     private void sweep() {
         List<Database> busy = new ArrayList<>(databases);
         while (!busy.isEmpty() && !databases.isEmpty()) {
-            if (hasRoom) {
+            if (admitsManualCompaction()) {
                 Database next = busy.remove(0);
-                if (next.sweep(volume.pressure())) {
+                if (next.sweep()) {
                     busy.add(next);
                 }
             } else {

@@ -4,7 +4,7 @@ package io.consenso.storage.rocksdb.internal.state.budget;
 
 import io.consenso.internal.disk.OpenFiles;
 import io.consenso.storage.rocksdb.RocksOptions;
-import io.consenso.storage.rocksdb.internal.file.SharedVolume;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import java.io.Closeable;
 import java.nio.file.Path;
 import java.util.Map;
@@ -30,7 +30,7 @@ public record StateBudget(SharedMemory memory, SharedFiles files, Optional<Share
     }
 
     /** Gives the states below this directory a budget, until the result is closed. */
-    public static Closeable register(Path storage, RocksOptions options, SharedVolume volume) {
+    public static Closeable register(Path storage, RocksOptions options, SpaceBudget volume) {
         Path key = storage.toAbsolutePath().normalize();
         StateBudget budget = of(options, Optional.of(new SharedSpace(volume)));
         OF_STORAGE.put(key, budget);

@@ -4,15 +4,26 @@ package io.consenso.storage.rocksdb.internal.state.database;
 
 import io.consenso.ForeignText;
 import io.consenso.storage.rocksdb.internal.file.Logging;
-import io.consenso.storage.rocksdb.internal.file.SharedVolume.Pressure;
+import io.consenso.storage.rocksdb.internal.space.ManualCompactions;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace;
+import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace.Usage;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyMetaData;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.LevelMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -24,27 +35,58 @@ final class DatabaseSpace implements SharedSpace.Database {
     private final RocksDB db;
     private final ColumnFamilies families;
     private final NativeSettings settings;
+    private final ManualCompactions manual;
     private final DeletionSweep sweep;
 
     /** Its write lock ends all use of the database. */
     private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
 
+    /** The ids of the families whose automatic compactions this class has turned off, and not the application. */
+    private final Set<Integer> held = ConcurrentHashMap.newKeySet();
+
     private boolean hasLeft;
     private volatile boolean isHeld;
 
-    // The result of the last measurement, and the versions of the families at that time.
-    private List<Long> compactions = List.of();
+    // The result of the last measurement of the files, and the versions of the families at that time.
+    private Usage files = Usage.NONE;
     private List<Long> versions = List.of();
 
     private interface Call<T> {
         T run(List<ColumnFamilyHandle> handles) throws RocksDBException;
     }
 
-    DatabaseSpace(RocksDB db, ColumnFamilies families, NativeSettings settings) {
+    /** @param heldAtOpen the families for which {@link #holdAtOpen} has returned true */
+    DatabaseSpace(
+            RocksDB db,
+            ColumnFamilies families,
+            NativeSettings settings,
+            ManualCompactions manual,
+            List<ColumnFamilyHandle> heldAtOpen) {
         this.db = db;
         this.families = families;
         this.settings = settings;
-        sweep = new DeletionSweep(db);
+        this.manual = manual;
+        heldAtOpen.forEach(family -> held.add(family.getID()));
+        isHeld = !held.isEmpty();
+        sweep = new DeletionSweep(db, manual, settings.spaceBudget(), held);
+    }
+
+    /**
+     * RocksDB begins to compact as soon as it opens, before the claim is known. So this turns automatic compactions off
+     * if the files could not all be rewritten. Returns the positions of the families that it has changed.
+     */
+    static List<Integer> holdAtOpen(List<ColumnFamilyDescriptor> descriptors, NativeSettings settings) {
+        File[] stored = Objects.requireNonNullElse(settings.directory().toFile().listFiles(), new File[0]);
+        long bytes = Stream.of(stored).mapToLong(File::length).sum();
+        if (settings.sharedSpace().isEmpty() || settings.spaceBudget().allows(Use.AUTO_COMPACTION, bytes)) {
+            return List.of();
+        }
+        List<Integer> changed = IntStream.range(0, descriptors.size())
+                .filter(i -> !descriptors.get(i).getOptions().disableAutoCompactions())
+                .boxed()
+                .toList();
+        changed.forEach(i -> descriptors.get(i).getOptions().setDisableAutoCompactions(true));
+        return changed;
     }
 
     void attach() {
@@ -52,40 +94,46 @@ final class DatabaseSpace implements SharedSpace.Database {
     }
 
     @Override
-    public long measure(List<Long> target) {
-        long memtables = call(this::measureFamilies, 0L);
-        target.addAll(compactions);
-        return memtables;
+    public Usage measure() {
+        return call(this::measureFamilies, Usage.NONE);
     }
 
-    private long measureFamilies(List<ColumnFamilyHandle> handles) throws RocksDBException {
+    private Usage measureFamilies(List<ColumnFamilyHandle> handles) throws RocksDBException {
         long memtables = 0;
         List<Long> current = new ArrayList<>();
         for (ColumnFamilyHandle family : handles) {
-            memtables += db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables");
+            memtables += db.getLongProperty(family, DatabaseMetrics.MEMTABLES);
             current.add(db.getLongProperty(family, "rocksdb.current-super-version-number"));
         }
         if (!current.equals(versions)) {
             List<Long> found = new ArrayList<>();
+            long stored = 0;
             for (ColumnFamilyHandle family : handles) {
-                addCompactions(family, found);
+                stored += addCompactions(family, found) + db.getLongProperty(family, "rocksdb.live-blob-file-size");
             }
-            compactions = found;
+            files = new Usage(stored, 0, found, false);
             versions = current;
         }
-        return memtables;
+        // In this order, a manual compaction that begins or ends meanwhile is not taken for an automatic one.
+        int before = manual.count();
+        long automatic = db.getLongProperty("rocksdb.num-running-compactions") - Math.max(before, manual.count());
+        return new Usage(files.storedBytes() + memtables, memtables, files.compactions(), automatic > 0);
     }
 
-    /** With random keys, a compaction of level 0 rewrites the whole base level. Those of other levels have a limit. */
-    private void addCompactions(ColumnFamilyHandle family, List<Long> target) throws RocksDBException {
+    /**
+     * With random keys, a compaction of level 0 rewrites the whole base level. Those of other levels have a limit.
+     * Returns the size of all files.
+     */
+    private long addCompactions(ColumnFamilyHandle family, List<Long> target) throws RocksDBException {
         long base = db.getLongProperty(family, "rocksdb.base-level");
-        ColumnFamilyMetaData files = db.getColumnFamilyMetaData(family);
-        long upper = files.levels().stream()
+        ColumnFamilyMetaData stored = db.getColumnFamilyMetaData(family);
+        long upper = stored.levels().stream()
                 .filter(level -> level.level() <= base)
                 .mapToLong(LevelMetaData::size)
                 .sum();
         target.add(upper);
-        target.add(Math.min(files.size() - upper, settings.compactionBytesMax()));
+        target.add(Math.min(stored.size() - upper, settings.compactionBytesMax()));
+        return stored.size();
     }
 
     @Override
@@ -95,31 +143,50 @@ final class DatabaseSpace implements SharedSpace.Database {
 
     @Override
     public void setHeld(boolean holds) {
-        try {
-            call(handles -> holdCompactions(holds), false);
-        } catch (NoSuchMethodError e) {
-            if (holds) {
-                LOG.warn(
-                        "RocksDB {} cannot hold the compactions in {}, so the replica may halt if the volume fills",
-                        RocksDB.rocksdbVersion(),
-                        settings.directory());
-            }
-        }
+        call(handles -> handles.stream().map(family -> setHeld(family, holds)).toList(), List.of());
         isHeld = holds;
     }
 
-    private boolean holdCompactions(boolean holds) {
-        if (holds) {
-            db.abortAllCompactions();
-        } else {
-            db.resumeAllCompactions();
+    private boolean setHeld(ColumnFamilyHandle family, boolean holds) {
+        try (ColumnFamilyOptions tuned = family.getDescriptor().getOptions()) {
+            if (holds ? !tuned.disableAutoCompactions() && held.add(family.getID()) : held.remove(family.getID())) {
+                db.setOptions(
+                        family,
+                        MutableColumnFamilyOptions.builder()
+                                .setDisableAutoCompactions(holds)
+                                .build());
+            }
+            return true;
+        } catch (RocksDBException | IllegalArgumentException e) {
+            // On a full disk, RocksDB changes the option, and then fails to write its file of options.
+            LOG.debug("the options in {} were not stored", settings.directory(), e);
+            return false;
         }
+    }
+
+    @Override
+    public void cancelManualCompactions() {
+        manual.cancel();
+    }
+
+    @Override
+    public void abortCompactions() {
+        try {
+            call(handles -> abortAndResume(), false);
+        } catch (NoSuchMethodError e) {
+            LOG.debug("RocksDB {} cannot abort a compaction", RocksDB.rocksdbVersion(), e);
+        }
+    }
+
+    private boolean abortAndResume() {
+        db.abortAllCompactions();
+        db.resumeAllCompactions();
         return true;
     }
 
     @Override
-    public boolean sweep(Pressure pressure) {
-        return call(handles -> sweep.step(handles, pressure), false);
+    public boolean sweep() {
+        return call(sweep::step, false);
     }
 
     private <T> T call(Call<T> call, T otherwise) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
+import io.consenso.storage.rocksdb.internal.space.ManualCompactions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -13,9 +14,8 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.LevelMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
@@ -31,14 +31,10 @@ public final class FileRewrite {
 
     private final RocksDB db;
     private final Path directory;
-    private final long compactionBytesMax;
+    private final ManualCompactions compactions;
     private final ColumnFamilies families;
     private final Collection<Long> snapshots;
     private final Lock open;
-
-    // Guarded by this.
-    private @Nullable CompactRangeOptions running;
-    private boolean isStopped;
 
     // Of the one erasure that runs.
     private long sequence;
@@ -46,14 +42,20 @@ public final class FileRewrite {
     private final List<String> unknown = new ArrayList<>();
 
     private interface Work {
-        void run(CompactRangeOptions options) throws RocksDBException, IOException;
+        void run() throws RocksDBException, IOException;
     }
 
     /** @param open keeps the database from closing */
-    FileRewrite(RocksDB db, NativeSettings settings, ColumnFamilies families, Collection<Long> snapshots, Lock open) {
+    FileRewrite(
+            RocksDB db,
+            Path directory,
+            ManualCompactions compactions,
+            ColumnFamilies families,
+            Collection<Long> snapshots,
+            Lock open) {
         this.db = db;
-        directory = settings.directory();
-        compactionBytesMax = settings.compactionBytesMax();
+        this.directory = directory;
+        this.compactions = compactions;
         this.families = families;
         this.snapshots = snapshots;
         this.open = open;
@@ -64,7 +66,7 @@ public final class FileRewrite {
         if (RocksDB.rocksdbVersion().getMajor() < 11) {
             throw new IOException("it needs RocksDB 11 or newer, and the class path has " + RocksDB.rocksdbVersion());
         }
-        whileOpen(options -> sequence = db.getLatestSequenceNumber());
+        whileOpen(() -> sequence = db.getLatestSequenceNumber());
     }
 
     /** Returns false, and does nothing, while a view from before the {@link #mark} keeps its rows. */
@@ -72,13 +74,12 @@ public final class FileRewrite {
         if (hasOlderView()) {
             return false;
         }
-        whileOpen(options -> {
+        whileOpen(() -> {
             replaced = liveFiles();
-            long bytes = replaced.stream()
+            // The last snapshot keeps all old files. The room for the compaction itself is not counted as available.
+            long needed = replaced.stream()
                     .mapToLong(name -> directory.resolve(name).toFile().length())
                     .sum();
-            // The last snapshot keeps all old files, and the input of a compaction stays until it has ended.
-            long needed = bytes + Math.min(bytes, compactionBytesMax);
             if (needed > availableBytes) {
                 throw new IOException(
                         "it needs " + ((needed >> 20) + 1) + " MiB of free space above the reserve, and has "
@@ -86,7 +87,7 @@ public final class FileRewrite {
             }
             try (ColumnFamilies.Pinned pinned = families.pinAll()) {
                 for (ColumnFamilyHandle family : pinned.handles()) {
-                    rewriteWithBlobs(family, options);
+                    rewriteWithBlobs(family);
                 }
             }
         });
@@ -98,16 +99,15 @@ public final class FileRewrite {
     }
 
     /** A compaction copies the values in blob files only as far as the options ask for it. */
-    private void rewriteWithBlobs(ColumnFamilyHandle family, CompactRangeOptions options)
-            throws RocksDBException, IOException {
+    private void rewriteWithBlobs(ColumnFamilyHandle family) throws RocksDBException, IOException {
         if (replaced.stream().noneMatch(name -> name.endsWith(".blob"))) {
-            rewrite(family, options);
+            rewrite(family);
             return;
         }
         var before = db.getOptions(family);
         collectBlobs(family, true, 1);
         try {
-            rewrite(family, options);
+            rewrite(family);
         } finally {
             collectBlobs(family, before.enableBlobGarbageCollection(), before.blobGarbageCollectionAgeCutoff());
         }
@@ -123,9 +123,11 @@ public final class FileRewrite {
     }
 
     /** Deletions vanish only in the last level, and another compaction may begin a deeper one meanwhile. */
-    private void rewrite(ColumnFamilyHandle family, CompactRangeOptions options) throws RocksDBException, IOException {
+    private void rewrite(ColumnFamilyHandle family) throws RocksDBException, IOException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            db.compactRange(family, null, null, options);
+            if (!compactions.run(db, family, null, null, BottommostLevelCompaction.kForce)) {
+                throw new IOException("the rewrite was cancelled, because the state has closed or space has run out");
+            }
             List<LevelMetaData> levels = db.getColumnFamilyMetaData(family).levels().stream()
                     .filter(level -> !level.files().isEmpty())
                     .toList();
@@ -144,13 +146,13 @@ public final class FileRewrite {
         if (hasOlderView()) {
             return false;
         }
-        whileOpen(options -> {
-            rewrite(db.getDefaultColumnFamily(), options);
+        whileOpen(() -> {
+            rewrite(db.getDefaultColumnFamily());
             // A manifest keeps the first and the last key of each former file. The next change now begins a new one.
             List<String> manifests = list("MANIFEST-*");
             limitManifest(1, 0);
             try {
-                rewrite(db.getDefaultColumnFamily(), options);
+                rewrite(db.getDefaultColumnFamily());
             } finally {
                 limitManifest(1 << 20, 500);
             }
@@ -182,7 +184,7 @@ public final class FileRewrite {
 
     /** Returns whether RocksDB has deleted the former files, also those that the rewrite has used in between. */
     public boolean areOldFilesGone() throws IOException {
-        whileOpen(options -> {
+        whileOpen(() -> {
             Set<String> live = liveFiles();
             unknown.removeIf(name ->
                     (live.contains(name) && !replaced.contains(name)) || Files.notExists(directory.resolve(name)));
@@ -206,38 +208,16 @@ public final class FileRewrite {
 
     private void whileOpen(Work work) throws IOException {
         open.lock();
-        try (var options = new CompactRangeOptions()) {
-            // The first call of setCanceled creates the flag that a running compaction reads.
-            options.setCanceled(false)
-                    .setExclusiveManualCompaction(false)
-                    .setAllowWriteStall(true)
-                    .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce);
-            try {
-                setRunning(options);
-                work.run(options);
-            } finally {
-                setRunning(null);
+        try {
+            if (!db.isOwningHandle()) {
+                throw new IOException("the state is closed");
             }
+            work.run();
         } catch (RocksDBException | IllegalArgumentException e) {
             // The second one reports a status that RocksDB's Java API does not know.
             throw new IOException("RocksDB has not rewritten its files; it may lack space: " + e.getMessage(), e);
         } finally {
             open.unlock();
-        }
-    }
-
-    private synchronized void setRunning(@Nullable CompactRangeOptions options) throws IOException {
-        if (isStopped && options != null) {
-            throw new IOException("the state is closed");
-        }
-        running = options;
-    }
-
-    /** Makes a rewrite fail soon, so that the database can be closed. */
-    synchronized void stop() {
-        isStopped = true;
-        if (running != null) {
-            running.setCanceled(true);
         }
     }
 }

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.internal.state.database;
 
 import io.consenso.internal.memory.SharedBytes;
 import io.consenso.storage.rocksdb.internal.file.TableFormat;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import io.consenso.storage.rocksdb.internal.state.budget.MemtableLimit;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedFiles;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedMemory;
@@ -46,6 +47,7 @@ final class NativeSettings implements AutoCloseable {
     private final BloomFilter filter;
     private final PlainTables plainTables = new PlainTables();
     private final Optional<SharedSpace> space;
+    private final SpaceBudget volume;
 
     /** The size of a file, and the unit of the levels. It shrinks with the volume, so that compactions fit there. */
     private final long fileBytes;
@@ -60,7 +62,8 @@ final class NativeSettings implements AutoCloseable {
         StateBudget budget = StateBudget.find(directory);
         files = budget.files();
         space = budget.space();
-        long volumeBytes = space.map(SharedSpace::volumeBytes).orElse(Long.MAX_VALUE);
+        volume = space.map(SharedSpace::budget).orElseGet(() -> SpaceBudget.of(directory));
+        long volumeBytes = space.isPresent() ? volume.totalBytes() : Long.MAX_VALUE;
         fileBytes = Math.max(MIB, Math.min(FILE_BYTES_MAX, volumeBytes / 256));
         OptionalLong ownBytes = tuning.ownMemoryBytes();
         memory = ownBytes.isPresent() ? ownMemory(ownBytes.getAsLong()) : budget.memory();
@@ -127,7 +130,11 @@ final class NativeSettings implements AutoCloseable {
         return limitsOwnFiles ? Optional.empty() : Optional.of(files);
     }
 
-    /** Returns what divides the volume, unless the state is outside a storage. */
+    SpaceBudget spaceBudget() {
+        return volume;
+    }
+
+    /** Returns what keeps compactions within the budget, unless the state is outside a storage. */
     Optional<SharedSpace> sharedSpace() {
         return space;
     }
@@ -211,7 +218,7 @@ final class NativeSettings implements AutoCloseable {
                 // The files of level 0 are small, and each compaction of them rewrites the whole level below.
                 .setMaxBytesForLevelBase(8 * fileBytes)
                 .setLevel0FileNumCompactionTrigger(12)
-                // Held compactions wait for a snapshot, which a stopped write would prevent. Writes still slow down.
+                // A hold leaves many files in level 0. Writes then slow down, but should not stop.
                 .setLevel0StopWritesTrigger(100)
                 .setTargetFileSizeBase(fileBytes)
                 .setMaxCompactionBytes(compactionBytesMax())

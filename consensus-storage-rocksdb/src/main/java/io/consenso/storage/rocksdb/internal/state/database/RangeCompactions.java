@@ -5,15 +5,16 @@ package io.consenso.storage.rocksdb.internal.state.database;
 import io.consenso.ForeignText;
 import io.consenso.spi.Surroundings;
 import io.consenso.storage.rocksdb.internal.file.Logging;
+import io.consenso.storage.rocksdb.internal.space.ManualCompactions;
+import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
@@ -39,24 +40,35 @@ final class RangeCompactions {
     private static final long POLL_MILLIS = 100;
 
     private final RocksDB db;
+    private final ManualCompactions compactions;
+    private final NativeSettings settings;
+    private final ColumnFamilies families;
     private final Collection<Long> snapshots;
 
     // Guarded by this.
     private final Deque<Job> waiting = new ArrayDeque<>();
-    private @Nullable Merge merge;
-    private @Nullable CompactRangeOptions options;
+    private boolean isMergeDue;
     private @Nullable Thread thread;
     private boolean isStopped;
 
-    /** @param release lets the handle of the family be closed */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Job(ColumnFamilyHandle family, byte[] lower, byte[] upper, long sequence, Runnable release) {}
+    private record Job(int family, byte[] lower, byte[] upper, long sequence) {}
 
-    private record Merge(List<ColumnFamilyHandle> families, Path directory, Runnable release) {}
+    private interface Work {
+        void run(ColumnFamilyHandle family) throws RocksDBException;
+    }
 
     /** @param snapshots the sequence numbers of the open snapshots, at any time */
-    RangeCompactions(RocksDB db, Collection<Long> snapshots) {
+    RangeCompactions(
+            RocksDB db,
+            ManualCompactions compactions,
+            NativeSettings settings,
+            ColumnFamilies families,
+            Collection<Long> snapshots) {
         this.db = db;
+        this.compactions = compactions;
+        this.settings = settings;
+        this.families = families;
         this.snapshots = snapshots;
     }
 
@@ -72,33 +84,19 @@ final class RangeCompactions {
         }
     }
 
-    /** Compacts keys that were just deleted, and then runs {@code release}. */
-    synchronized void add(ColumnFamilyHandle family, byte[] lower, byte[] upper, Runnable release) {
+    /** Compacts keys that were just deleted. */
+    synchronized void add(ColumnFamilyHandle family, byte[] lower, byte[] upper) {
         KeyRange keys = KeyRange.between(lower, upper);
-        waiting.removeIf(earlier -> {
-            boolean isCovered = earlier.family().getID() == family.getID()
-                    && keys.covers(KeyRange.between(earlier.lower(), earlier.upper()));
-            if (isCovered) {
-                earlier.release().run();
-            }
-            return isCovered;
-        });
-        waiting.add(new Job(family, lower, upper, db.getLatestSequenceNumber(), release));
+        waiting.removeIf(earlier ->
+                earlier.family() == family.getID() && keys.covers(KeyRange.between(earlier.lower(), earlier.upper())));
+        waiting.add(new Job(family.getID(), lower, upper, db.getLatestSequenceNumber()));
         ensureThread();
     }
 
-    /** Merges the small files of these families, and then runs {@code release}. Replaces a request that still waits. */
-    synchronized void merge(List<ColumnFamilyHandle> families, Path directory, Runnable release) {
-        dropMerge();
-        merge = new Merge(families, directory, release);
+    /** Begins to merge the small files of all families. */
+    synchronized void mergeSmallFiles() {
+        isMergeDue = true;
         ensureThread();
-    }
-
-    private void dropMerge() {
-        if (merge != null) {
-            merge.release().run();
-            merge = null;
-        }
     }
 
     private void ensureThread() {
@@ -110,66 +108,60 @@ final class RangeCompactions {
     }
 
     private void run() {
-        try (var own = new CompactRangeOptions()) {
-            try {
-                own.setExclusiveManualCompaction(false);
-                for (Runnable work = next(own); work != null; work = next(own)) {
-                    work.run();
-                }
-            } finally {
-                onThreadExit();
+        try {
+            for (Work work = next(); work != null; work = next()) {
+                runOnEachFamily(work);
             }
-        }
-    }
-
-    private void compact(Job job, CompactRangeOptions own) {
-        try {
-            db.compactRange(job.family(), job.lower(), job.upper(), own);
-        } catch (RocksDBException | IllegalArgumentException e) {
-            // The database closes, or the family was dropped, for which RocksDB's Java API has no status.
-            // An error of the disk also fails the next capture.
-            LOG.debug("The compaction of a deleted range has ended early", e);
         } finally {
-            job.release().run();
+            onThreadExit();
         }
     }
 
-    private void mergeNow(Merge job) {
-        try {
-            for (ColumnFamilyHandle family : job.families()) {
+    private void runOnEachFamily(Work work) {
+        try (ColumnFamilies.Pinned pinned = families.pinAll()) {
+            for (ColumnFamilyHandle family : pinned.handles()) {
                 try {
-                    SmallFiles.merge(db, family, job.directory());
+                    work.run(family);
                 } catch (RocksDBException | IllegalArgumentException e) {
-                    // As above, or another compaction has taken a file, or space is short. The next capture tries
-                    // again.
-                    LOG.debug("Small files were not merged", e);
+                    // The family was dropped, for which RocksDB's Java API has no status. An error of the disk also
+                    // fails the next capture.
+                    LOG.debug("A compaction in {} has ended early", settings.directory(), e);
                 }
             }
-        } finally {
-            job.release().run();
+        }
+    }
+
+    private void compact(Job job, ColumnFamilyHandle family) throws RocksDBException {
+        if (family.getID() == job.family()
+                && !compactions.run(
+                        db, family, job.lower(), job.upper(), BottommostLevelCompaction.kIfHaveCompactionFilter)) {
+            synchronized (this) {
+                waiting.add(job);
+            }
         }
     }
 
     /** Lets the next job start another thread. */
     private synchronized void onThreadExit() {
         if (Thread.currentThread().equals(thread)) {
-            options = null;
             thread = null;
         }
     }
 
-    /** Waits for the snapshots that still have the rows. Returns null if the thread must end. */
-    private synchronized @Nullable Runnable next(CompactRangeOptions own) {
-        options = own;
-        while (!isStopped && (merge != null || !waiting.isEmpty())) {
+    /** Waits for room, and for the snapshots that still have the rows. Returns null if the thread must end. */
+    private synchronized @Nullable Work next() {
+        while (!isStopped && (isMergeDue || !waiting.isEmpty())) {
             Job first = waiting.peekFirst();
-            if (first != null && snapshots.stream().allMatch(snapshot -> snapshot >= first.sequence())) {
+            if (first != null
+                    && snapshots.stream().allMatch(snapshot -> snapshot >= first.sequence())
+                    && settings.sharedSpace()
+                            .map(SharedSpace::admitsManualCompaction)
+                            .orElse(true)) {
                 waiting.removeFirst();
-                return () -> compact(first, own);
-            } else if (merge != null) {
-                Merge taken = merge;
-                merge = null;
-                return () -> mergeNow(taken);
+                return family -> compact(first, family);
+            } else if (isMergeDue) {
+                isMergeDue = false;
+                return family -> SmallFiles.merge(db, family, compactions, settings.spaceBudget());
             }
             try {
                 wait(POLL_MILLIS);
@@ -182,19 +174,12 @@ final class RangeCompactions {
         return null;
     }
 
-    /** Ends all work, and returns when the database can be closed. */
+    /** Returns when the database can be closed. Stop the {@link ManualCompactions} first. */
     void stop() {
         Thread running;
         synchronized (this) {
             isStopped = true;
-            waiting.forEach(job -> job.release().run());
-            waiting.clear();
-            dropMerge();
             running = thread;
-            if (options != null) {
-                options.setCanceled(true);
-                db.cancelAllBackgroundWork(false);
-            }
             notifyAll();
         }
         boolean wasInterrupted = false;

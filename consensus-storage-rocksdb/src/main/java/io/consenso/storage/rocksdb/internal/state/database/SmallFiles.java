@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
-import java.nio.file.Path;
+import io.consenso.storage.rocksdb.internal.space.ManualCompactions;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -10,8 +12,7 @@ import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyMetaData;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompactionOptions;
-import org.rocksdb.CompressionType;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
@@ -28,18 +29,21 @@ final class SmallFiles {
     private static final long TINY_BYTES = 256 << 10;
     private static final long SMALL_BYTES_MAX = 8 << 20;
 
-    /** A merge can wait, so it takes at most one in so many bytes of the free space. */
-    private static final int FREE_SPACE_PARTS = 16;
+    /** A merge can wait, so it takes at most one in so many bytes of the room for compactions. */
+    private static final int ROOM_PARTS = 16;
 
     /** Files of any levels whose keys overlap each other, and no other file. */
     private static final class Cluster {
-        private final List<String> names = new ArrayList<>();
+        private final byte[] firstKey;
         private byte[] lastKey = {};
         private long bytes;
         private boolean isBusy;
 
+        Cluster(byte[] firstKey) {
+            this.firstKey = firstKey;
+        }
+
         void add(SstFileMetaData file) {
-            names.add(file.fileName());
             lastKey = Arrays.compareUnsigned(file.largestKey(), lastKey) > 0 ? file.largestKey() : lastKey;
             bytes += file.size();
             isBusy |= file.beingCompacted();
@@ -48,31 +52,22 @@ final class SmallFiles {
 
     private SmallFiles() {}
 
-    /** Blocks while it merges. Throws if RocksDB refuses a merge, for example for lack of space. */
-    static void merge(RocksDB db, ColumnFamilyHandle family, Path directory) throws RocksDBException {
+    /** Blocks while it merges. */
+    static void merge(RocksDB db, ColumnFamilyHandle family, ManualCompactions compactions, SpaceBudget budget)
+            throws RocksDBException {
         ColumnFamilyMetaData stored = db.getColumnFamilyMetaData(family);
         if (stored.fileCount() < CLUSTERS_MIN) {
             return;
         }
-        try (ColumnFamilyOptions tuned = family.getDescriptor().getOptions();
-                var options = new CompactionOptions()) {
+        try (ColumnFamilyOptions tuned = family.getDescriptor().getOptions()) {
             if (tuned.disableAutoCompactions()) {
                 return;
             }
-            // This keeps the compression of the table.
-            options.setCompression(CompressionType.DISABLE_COMPRESSION_OPTION)
-                    .setOutputFileSizeLimit(tuned.targetFileSizeBase());
-            List<String> newest = stored.levels().get(0).files().stream()
-                    .map(SstFileMetaData::fileName)
-                    .toList();
             for (List<Cluster> run :
                     runs(clusters(stored), Math.min(SMALL_BYTES_MAX, tuned.targetFileSizeBase() / 4))) {
-                List<String> names =
-                        run.stream().flatMap(cluster -> cluster.names.stream()).toList();
-                // With a file of level 0, RocksDB would add the older ones, and all large files between them.
-                boolean isClosed = names.containsAll(newest) || newest.stream().noneMatch(names::contains);
-                if (isClosed && bytes(run) < directory.toFile().getUsableSpace() / FREE_SPACE_PARTS) {
-                    db.compactFiles(options, family, names, stored.levels().size() - 1, 0, null);
+                if (budget.allows(Use.MANUAL_COMPACTION, ROOM_PARTS * bytes(run))) {
+                    byte[] last = run.get(run.size() - 1).lastKey;
+                    compactions.run(db, family, run.get(0).firstKey, last, BottommostLevelCompaction.kForce);
                 }
             }
         }
@@ -87,7 +82,7 @@ final class SmallFiles {
         Cluster last = null;
         for (SstFileMetaData file : files) {
             if (last == null || Arrays.compareUnsigned(file.smallestKey(), last.lastKey) > 0) {
-                last = new Cluster();
+                last = new Cluster(file.smallestKey());
                 clusters.add(last);
             }
             last.add(file);

@@ -5,7 +5,8 @@ package io.consenso.storage.rocksdb.internal.state.database;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
-import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace;
+import io.consenso.storage.rocksdb.internal.space.ManualCompactions;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
 import io.consenso.storage.rocksdb.internal.state.cache.CachedRows;
 import io.consenso.storage.rocksdb.internal.state.cache.RowCacheStatistics;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
@@ -76,6 +77,8 @@ public final class StateDatabase {
     private final Map<ReadOptions, Long> snapshots = new ConcurrentHashMap<>();
 
     private final RocksDB db;
+    private final ManualCompactions compactions = new ManualCompactions();
+    private final RangeCompactions background;
     private final StoredRanges ranges;
     private final FileRewrite rewrite;
     private final DatabaseSpace space;
@@ -111,6 +114,7 @@ public final class StateDatabase {
         named.stream().filter(name -> !stored.contains(name)).forEach(all::add);
         List<ColumnFamilyDescriptor> descriptors =
                 all.stream().map(options::family).toList();
+        List<Integer> held = DatabaseSpace.holdAtOpen(descriptors, options);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         db = RocksDB.open(options.database(isNew), NativePath.of(directory), descriptors, handles);
         Iterator<ColumnFamilyHandle> handle = handles.iterator();
@@ -122,12 +126,18 @@ public final class StateDatabase {
             db.close();
             throw t;
         }
-        ranges = new StoredRanges(db, families, latest, writes, snapshots.values());
-        rewrite = new FileRewrite(db, options, families, snapshots.values(), lifecycle.readLock());
+        background = new RangeCompactions(db, compactions, options, families, snapshots.values());
+        ranges = new StoredRanges(db, families, latest, writes, snapshots.values(), background);
+        rewrite = new FileRewrite(db, directory, compactions, families, snapshots.values(), lifecycle.readLock());
         cached = new CachedRows(db, options.rowCache());
         waits = new DiskWaits(db);
         warmer = new CacheWarmer(db, options, families, ranges, latest, cached);
-        space = new DatabaseSpace(db, families, options);
+        space = new DatabaseSpace(
+                db,
+                families,
+                options,
+                compactions,
+                held.stream().map(handles::get).toList());
         space.attach();
     }
 
@@ -357,14 +367,14 @@ public final class StateDatabase {
         });
     }
 
-    /** Returns false while the volume is so full that compactions are held. Any thread. */
+    /** Returns false while the volume is so full that not even a running compaction has room. Any thread. */
     public boolean canCompact() {
-        return options.sharedSpace().filter(SharedSpace::isHolding).isEmpty();
+        return options.sharedSpace().isEmpty() || options.spaceBudget().allows(Use.AUTO_COMPACTION_REST, 0);
     }
 
     /** Returns whether the volume has room for {@link #freeRange}. A write without room would end the database. */
     public boolean canFreeRange(String family) {
-        return call(() -> directory.toFile().getUsableSpace() > ranges.bytesToFree(existing(family)));
+        return call(() -> options.spaceBudget().allows(Use.CLEANUP, ranges.bytesToFree(existing(family))));
     }
 
     /** Deletes the first rows of a family whose keys only rise, and begins to remove them from the files. */
@@ -464,7 +474,7 @@ public final class StateDatabase {
             flush();
             LiveFiles.capture(db, directory, target);
             families.shared().countFiles();
-            ranges.mergeSmallFiles(directory);
+            background.mergeSmallFiles();
             return true;
         });
     }
@@ -508,13 +518,13 @@ public final class StateDatabase {
 
     /** Closes without a flush. Errors do not matter, because the directory is deleted next. */
     public void close() {
-        rewrite.stop();
+        compactions.stop();
         lifecycle.writeLock().lock();
         try {
             if (!isClosed) {
-                ranges.stop();
                 isClosed = true;
                 space.detach();
+                background.stop();
                 families.shared().detach();
                 snapshots.keySet().forEach(this::release);
                 db.close();

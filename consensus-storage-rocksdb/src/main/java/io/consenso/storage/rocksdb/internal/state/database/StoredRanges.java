@@ -6,7 +6,6 @@ import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,7 +27,7 @@ final class StoredRanges {
     /** After a new range tombstone, the next read sorts all those of the memtable. */
     private static final int TOMBSTONES_PER_FLUSH = 128;
 
-    private static final long METADATA_BYTES = 1 << 20;
+    private static final long METADATA_BYTES = 3 << 18;
 
     private final RocksDB db;
     private final ColumnFamilies families;
@@ -46,13 +45,18 @@ final class StoredRanges {
 
     /** @param snapshots the sequence numbers of the open snapshots, at any time */
     StoredRanges(
-            RocksDB db, ColumnFamilies families, ReadOptions latest, WriteOptions writes, Collection<Long> snapshots) {
+            RocksDB db,
+            ColumnFamilies families,
+            ReadOptions latest,
+            WriteOptions writes,
+            Collection<Long> snapshots,
+            RangeCompactions compactions) {
         this.db = db;
         this.families = families;
         this.latest = latest;
         this.writes = writes;
         this.snapshots = snapshots;
-        compactions = new RangeCompactions(db, snapshots);
+        this.compactions = compactions;
     }
 
     FamilyReader readerOf(ColumnFamilyHandle family) {
@@ -73,16 +77,11 @@ final class StoredRanges {
         }
         readerOf(family).onRangeDeletion(range);
         if (mustCompact || compactions.isWorthwhile(family, range.lower, upper)) {
-            compactions.add(family, range.lower, upper, families.pinAll().release());
+            compactions.add(family, range.lower, upper);
         }
         if (rangeDeletions.merge(family.getID(), 1, Integer::sum) % TOMBSTONES_PER_FLUSH == 0) {
             families.shared().beginFlush(List.of(family));
         }
-    }
-
-    /** Begins to merge {@link SmallFiles} in the background. */
-    void mergeSmallFiles(Path directory) {
-        compactions.merge(families.handles(), directory, families.pinAll().release());
     }
 
     /**
@@ -178,10 +177,5 @@ final class StoredRanges {
                     .filter(family -> family.getID() == id)
                     .forEach(family -> readerOf(family).restoreTombstoneRanges(encoded));
         }
-    }
-
-    /** Returns when the database can be closed. */
-    void stop() {
-        compactions.stop();
     }
 }

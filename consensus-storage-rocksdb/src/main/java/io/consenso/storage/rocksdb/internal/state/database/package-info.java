@@ -8,6 +8,8 @@
  *
  * <ul>
  *   <li>It refuses a flush that does not wait while it stalls writes. Use {@code SharedDatabase.beginFlush}.
+ *   <li>{@code compactFiles} cannot be cancelled, and {@code compactRange} only if prepared. Use {@code
+ *       ManualCompactions}.
  *   <li>{@code multiGetAsList} returns null for a damaged row. Use {@code get}, which throws.
  * </ul>
  */

@@ -1,7 +1,7 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Divides the free space of the volume. Start with {@code SpaceBudget}. */
+/** Tests states that fill real volumes. */
 @NullMarked
-package io.consenso.storage.rocksdb.internal.log.space;
+package io.consenso.tests.runtime.space;
 
 import org.jspecify.annotations.NullMarked;

@@ -12,7 +12,8 @@ import io.consenso.SnapshotMeta;
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
 import io.consenso.storage.rocksdb.RocksStorage;
-import io.consenso.storage.rocksdb.internal.log.space.DiskReserve;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots on a disk of 100 MiB, of which 20 MiB are reserved for the log. */
-final class DiskReserveTest {
+final class SnapshotSpaceTest {
     private static final long MIB = 1 << 20;
     private static final PeerId SELF = PeerId.of("a");
     private static final SnapshotMeta META = new SnapshotMeta(5, 1, Membership.of(Set.of(SELF)));
@@ -39,8 +40,9 @@ final class DiskReserveTest {
     @BeforeEach
     void open() throws IOException {
         storage = RocksStorage.open(root.resolve("data"), SELF);
-        DiskReserve reserve = new DiskReserve(20 * MIB, () -> 100 * MIB - usedByOthers - used());
-        snapshots = new SnapshotDirectory(directory(), new SnapshotOwner(1, 1), storage.log("g"), reserve);
+        var volume = new Volume(() -> 100 * MIB, () -> 100 * MIB - usedByOthers - used());
+        var budget = new SpaceBudget("a", volume, new SpaceBudget.Limits(16 * MIB, 20 * MIB, true));
+        snapshots = new SnapshotDirectory(directory(), new SnapshotOwner(1, 1), storage.log("g"), budget);
     }
 
     @AfterEach

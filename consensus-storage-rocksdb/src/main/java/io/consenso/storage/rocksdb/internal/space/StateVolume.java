@@ -1,8 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.internal.log.space;
+package io.consenso.storage.rocksdb.internal.space;
 
-import io.consenso.spi.StateDisk;
+import io.consenso.internal.disk.BudgetedDisk;
+import io.consenso.internal.disk.SpaceState;
 import io.consenso.storage.rocksdb.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** The volume of a storage, as the states in files use it. */
-public record StateVolume(SpaceBudget budget, Duration checkInterval) implements StateDisk {
+public record StateVolume(SpaceBudget budget, Duration checkInterval) implements BudgetedDisk {
     /** Returns the directory for the state of a group. It is moved and deleted with the group's snapshots. */
     public static Path directoryIn(Path snapshotsOfGroup) {
         return snapshotsOfGroup.resolve("state");
@@ -38,11 +39,16 @@ public record StateVolume(SpaceBudget budget, Duration checkInterval) implements
 
     @Override
     public long availableBytes() {
-        return budget.availableBytes();
+        return budget.roomFor(SpaceBudget.Use.STATE_FILES);
     }
 
     @Override
     public long availableBytesForFetch() {
-        return budget.availableBytesForFetch();
+        return budget.roomFor(SpaceBudget.Use.FETCH);
+    }
+
+    @Override
+    public SpaceState state() {
+        return budget.state();
     }
 }

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.internal.log.space;
+package io.consenso.storage.rocksdb.internal.space;
 
 import java.io.File;
 import java.nio.file.Path;
