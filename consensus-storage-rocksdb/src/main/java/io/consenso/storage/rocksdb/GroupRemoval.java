@@ -9,6 +9,7 @@ import io.consenso.storage.rocksdb.internal.file.Refusals;
 import io.consenso.storage.rocksdb.internal.log.directory.ClosedDirectory;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
 import io.consenso.storage.rocksdb.internal.log.table.DatabaseRebuild;
+import io.consenso.storage.rocksdb.internal.space.OutdatedCopies;
 import io.consenso.storage.rocksdb.internal.space.StateVolume;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -47,8 +48,19 @@ public final class GroupRemoval {
      */
     public static Path moveAside(Path directory, Collection<String> groups, Consumer<String> progress)
             throws IOException {
+        return moveAside(directory, ClosedDirectory.DAMAGED, groups, progress);
+    }
+
+    /** Does the same for copies of which another node has a more recent one. A node deletes them if it needs their room. */
+    public static Path moveOutdatedAside(Path directory, Collection<String> groups, Consumer<String> progress)
+            throws IOException {
+        return moveAside(directory, OutdatedCopies.PREFIX, groups, progress);
+    }
+
+    private static Path moveAside(Path directory, String prefix, Collection<String> groups, Consumer<String> progress)
+            throws IOException {
         try {
-            Path aside = copyAside(directory, groups, progress);
+            Path aside = copyAside(directory, prefix, groups, progress);
             progress.accept("removing " + groups);
             Identity identity = ClosedDirectory.identity(directory);
             RocksOptions options =
@@ -64,7 +76,7 @@ public final class GroupRemoval {
         }
     }
 
-    private static Path copyAside(Path directory, Collection<String> groups, Consumer<String> progress)
+    private static Path copyAside(Path directory, String prefix, Collection<String> groups, Consumer<String> progress)
             throws IOException {
         List<Path> parts = new ArrayList<>();
         try (ReadOnlyStorage storage = ReadOnlyStorage.open(directory)) {
@@ -76,7 +88,8 @@ public final class GroupRemoval {
             for (String name : List.of("log/journal", "MARK", "STORAGE")) {
                 parts.add(directory.resolve(name));
             }
-            GroupRemoval removal = new GroupRemoval(directory, ClosedDirectory.createAside(directory), progress);
+            GroupRemoval removal =
+                    new GroupRemoval(directory, ClosedDirectory.createAside(directory, prefix), progress);
             removal.copyOrDiscard(parts);
             return removal.aside;
         }

@@ -127,7 +127,7 @@ public final class RocksStorage implements Storage {
         groups.load();
         advisor = new CompactionAdvisor(budget, pool, journal, groups.all());
         resources.add(StateBudget.register(directory, options, budget));
-        budget.acceptReleases(directory);
+        budget.watch(directory);
         reclaimer = resources.add(
                 new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
         reclaimer.start();

@@ -40,7 +40,7 @@ final class ReserveReleaseTest {
 
     @BeforeEach
     void acceptReleases() {
-        budget.acceptReleases(directory);
+        budget.watch(directory);
     }
 
     private SpaceState stateWith(long freeMebibytes) {
@@ -87,13 +87,13 @@ final class ReserveReleaseTest {
 
     @Test
     void oneRequestIsEnoughWhateverTheClaimAndTheCompactionsTake() throws IOException {
-        setStates(400, 480);
-        assertThat(stateWith(600)).isEqualTo(LOW);
+        budget.setStates(new SpaceBudget.States(400 * MIB, 40 * MIB, 480 * MIB));
+        assertThat(stateWith(640)).isEqualTo(LOW);
 
         request();
-        assertThat(stateWith(600)).isEqualTo(RELEASED);
+        assertThat(stateWith(640)).isEqualTo(RELEASED);
         setStates(400, 520);
-        assertThat(stateWith(600)).isEqualTo(RELEASED);
+        assertThat(stateWith(600)).as("after a flush").isEqualTo(RELEASED);
 
         long afterCompaction = 600 - budget.roomFor(Use.MANUAL_COMPACTION) / MIB;
         assertThat(afterCompaction).isLessThan(100);
@@ -106,14 +106,18 @@ final class ReserveReleaseTest {
         request();
         assertThat(stateWith(600)).isEqualTo(RELEASED);
 
-        setStates(420, 480);
+        setStates(410, 490);
         budget.setLogBytes(12 * MIB);
-        assertThat(stateWith(568)).isEqualTo(RELEASED);
-        setStates(421, 480);
-        assertThat(stateWith(567)).isEqualTo(LOW);
+        assertThat(stateWith(578)).isEqualTo(RELEASED);
+        setStates(411, 491);
+        assertThat(stateWith(577)).isEqualTo(LOW);
 
-        setStates(300, 480);
-        assertThat(stateWith(567)).as("after a sweep").isEqualTo(RELEASED);
+        setStates(311, 491);
+        assertThat(stateWith(577)).as("after a sweep").isEqualTo(RELEASED);
+        setStates(371, 551);
+        assertThat(stateWith(617))
+                .as("with fewer rows, which need a larger compaction")
+                .isEqualTo(LOW);
     }
 
     @Test
@@ -124,7 +128,7 @@ final class ReserveReleaseTest {
 
         setStates(636, 80);
         assertThat(stateWith(164)).isEqualTo(RELEASED);
-        setStates(660, 104);
+        setStates(650, 94);
         assertThat(stateWith(140)).isEqualTo(RELEASED);
     }
 

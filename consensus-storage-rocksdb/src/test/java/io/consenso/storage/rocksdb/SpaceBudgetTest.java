@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.internal.disk.BudgetedDisk;
 import io.consenso.internal.disk.SpaceState;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -172,6 +173,23 @@ final class SpaceBudgetTest {
 
         assertThat(disk.availableBytes()).isEqualTo(available - 200 * MIB);
         assertThat(disk.availableBytesForFetch()).isEqualTo(available);
+    }
+
+    @Test
+    void onlyOutdatedCopiesAreDeletedAndOnlyIfAGroupNeedsTheRoom() throws IOException {
+        try (RocksStorage storage = open(VOLUME, OPTIONS)) {
+            Path outdated = Files.createDirectories(root.resolve("outdated-1/log"));
+            Path damaged = Files.createDirectories(root.resolve("damaged-1/log"));
+            usedByOthers.set(VOLUME);
+            storage.reclaim();
+            assertThat(outdated).exists();
+
+            ((BudgetedDisk) storage.stateDisk()).needRoom();
+            storage.reclaim();
+
+            assertThat(outdated.getParent()).doesNotExist();
+            assertThat(damaged).exists();
+        }
     }
 
     @Test

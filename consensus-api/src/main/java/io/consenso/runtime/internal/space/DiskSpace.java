@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
+import io.consenso.internal.disk.BudgetedDisk;
 import io.consenso.internal.disk.SpaceState;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
@@ -157,6 +158,11 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
                         .filter(leader -> has(leader, PeerFlag.REFUSING))
                         .isPresent());
         refusal = refusal(progress, low);
+        if (isLow(self)
+                && progress.leader().isPresent()
+                && loop.context().storage().stateDisk() instanceof BudgetedDisk budgeted) {
+            budgeted.needRoom();
+        }
         needsSuccessor = low.contains(self) && usable.size() >= quorum;
     }
 

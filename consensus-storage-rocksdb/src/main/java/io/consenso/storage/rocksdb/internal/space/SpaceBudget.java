@@ -12,6 +12,7 @@ import io.consenso.storage.rocksdb.internal.file.Refusals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -67,6 +68,7 @@ public final class SpaceBudget {
     private volatile @Nullable Release release;
     private volatile SpaceState state = SpaceState.ENOUGH;
     private volatile long measuredAtNanos = System.nanoTime() - VALID_NANOS;
+    private volatile @Nullable OutdatedCopies outdated;
     private @Nullable ReleaseRequests requests;
 
     /** What takes space. */
@@ -125,8 +127,8 @@ public final class SpaceBudget {
      * A release of the last hour.
      *
      * @param keptBytes what remains of the reserve
-     * @param allowanceBytes by how much the logs and states may grow, and how much commands must leave free meanwhile
-     * @param baseBytes their size at the request, or when commands last needed no release
+     * @param allowanceBytes by how much {@link #demandBytes} may grow, and how much commands must leave free meanwhile
+     * @param baseBytes the demand at the request, or when commands last needed no release
      */
     private record Release(long atNanos, long keptBytes, long allowanceBytes, long baseBytes) {}
 
@@ -238,15 +240,25 @@ public final class SpaceBudget {
         if (last == null || now.storedBytes() == 0) {
             return Long.MIN_VALUE;
         }
-        long grown = now.storedBytes() + logBytes - last.baseBytes();
+        long grown = demandBytes() - last.baseBytes();
         return Math.min(
                 last.allowanceBytes() - grown, free - now.memtableBytes() - logClaimBytes - last.allowanceBytes());
     }
 
-    /** After a release, compactions end before commands would be refused. */
+    /**
+     * Returns what the logs and states take, with the compactions that they need. A new row counts twice, so that commands
+     * which add data cannot take the room for the sweep. No flush or compaction raises the result.
+     */
+    private long demandBytes() {
+        States now = states;
+        return logBytes + now.storedBytes() + now.memtableBytes() + now.compactionBytes();
+    }
+
+    /** While commands have an allowance, compactions end before commands would be refused. */
     private long keptFromCompactions(long marginBytes) {
         Release last = release;
-        long allowance = last == null ? 0 : last.allowanceBytes();
+        long allowance =
+                last == null || demandBytes() - last.baseBytes() > last.allowanceBytes() ? 0 : last.allowanceBytes();
         long ofCommands = allowance + Math.min(allowance / 2, segmentBytes);
         return states.memtableBytes() + Math.max(floorBytes() + marginBytes, ofCommands);
     }
@@ -274,6 +286,7 @@ public final class SpaceBudget {
         long free = volume.freeBytes().getAsLong();
         long kept = Math.min(free - roomFor(Use.SNAPSHOT), length);
         if (free - missing < kept) {
+            needRoom();
             throw new IOException("not enough disk space for snapshot " + snapshot + ": it needs " + missing
                     + " more bytes, " + free + " are free, and " + kept + " of them are reserved for the log");
         }
@@ -295,9 +308,23 @@ public final class SpaceBudget {
         measure();
     }
 
-    /** Looks for the requests of an operator in this directory from now on. */
-    public synchronized void acceptReleases(Path directory) {
+    /** Looks for the requests of an operator in this directory from now on, and for copies that it may give up. */
+    public synchronized void watch(Path directory) {
         requests = new ReleaseRequests(name, directory);
+        outdated = new OutdatedCopies(directory);
+    }
+
+    /** Reports that the data of a group does not fit. */
+    void needRoom() {
+        Optional.ofNullable(outdated).ifPresent(OutdatedCopies::needRoom);
+    }
+
+    /** Deletes the {@link OutdatedCopies} if a group needs their room. That can take long. */
+    public void makeRoom() throws IOException {
+        OutdatedCopies copies = outdated;
+        if (copies != null) {
+            copies.deleteIfNeeded();
+        }
     }
 
     /** Returns whether the space has not returned since a recent release, so that any deleted row is worth a compaction. */
@@ -347,17 +374,17 @@ public final class SpaceBudget {
     private void updateRelease(long free) {
         Release last = release;
         long reserve = reserveBytes();
-        long stored = states.storedBytes() + logBytes;
+        long demand = demandBytes();
         if (requests != null && requests.take()) {
             // Each request halves what is left, so that commands which add data never get all of it.
             long kept = Math.max(reserve / 256, Math.min(keptBytes(), free - states.memtableBytes()) / 2);
-            release = new Release(System.nanoTime(), kept, Math.max(kept, floorBytes()), stored);
+            release = new Release(System.nanoTime(), kept, Math.max(kept, floorBytes()), demand);
             LOG.warn("{} keeps only {} MiB in reserve; delete data now", name, kept / MIB);
         } else if (last != null && System.nanoTime() - last.atNanos() >= RELEASE_NANOS) {
             release = null;
         } else if (last != null && unclaimed(free) >= reserve) {
             long kept = unclaimed(free) / 2 >= reserve ? reserve : last.keptBytes();
-            release = new Release(last.atNanos(), kept, last.allowanceBytes(), stored);
+            release = new Release(last.atNanos(), kept, last.allowanceBytes(), demand);
         }
         if (last != null && last.keptBytes() < reserve && keptBytes() == reserve) {
             LOG.info("{} keeps its whole reserve again", name);

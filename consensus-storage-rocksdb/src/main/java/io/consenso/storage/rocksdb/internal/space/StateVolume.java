@@ -48,6 +48,11 @@ public record StateVolume(SpaceBudget budget, Duration checkInterval) implements
     }
 
     @Override
+    public void needRoom() {
+        budget.needRoom();
+    }
+
+    @Override
     public SpaceState state() {
         return budget.state();
     }

@@ -16,6 +16,9 @@ import java.util.List;
 
 /** What tools do with the directory of a node that is not running. */
 public final class ClosedDirectory {
+    /** The name of a folder that only the operator may delete, before the time. */
+    public static final String DAMAGED = "damaged-";
+
     /** The files and directories that hold the data. */
     private static final List<String> PARTS = List.of("STORAGE", "log", "snapshots", "MARK");
 
@@ -64,7 +67,7 @@ public final class ClosedDirectory {
     public static Path moveAside(Path directory) throws IOException {
         try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
             requireOneFileSystem(directory);
-            Path aside = createAside(directory);
+            Path aside = createAside(directory, DAMAGED);
             for (String name : PARTS) {
                 if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
                     // While MARK is the last to go, a crash leaves a directory that is refused.
@@ -87,9 +90,9 @@ public final class ClosedDirectory {
         }
     }
 
-    /** Creates a new subdirectory for damaged data. */
-    public static Path createAside(Path directory) throws IOException {
-        Path aside = Files.createDirectory(directory.resolve("damaged-" + System.currentTimeMillis()));
+    /** Creates a new subdirectory for data that is moved aside. */
+    public static Path createAside(Path directory, String prefix) throws IOException {
+        Path aside = Files.createDirectory(directory.resolve(prefix + System.currentTimeMillis()));
         DurableFiles.syncDirectory(directory);
         return aside;
     }

@@ -146,6 +146,7 @@ public final class Reclaimer implements Closeable {
 
     /** Takes the steps that are due. Returns whether space was short. */
     public synchronized boolean runOnce() throws IOException {
+        attempt(budget::makeRoom);
         // In this order, no group that is counted as removed is among the logs.
         long removed = removedBytes.get();
         long logBytes = pool.usedBytes() + database.bytes() + groups.largestSnapshotBytes();
