@@ -264,12 +264,23 @@ final class MembershipReconciler {
     }
 
     private List<Step> add() {
-        return wantedVoters.stream()
+        List<PeerId> available = wantedVoters.stream()
                 .filter(peer -> !members.isVoter(peer) && peerHealth.isUsable(peer) && !isSurplusWitness(peer))
                 .filter(peer -> !members.contains(peer) || !peerHealth.hasLostStorage(peer))
                 .sorted(Comparator.comparing(peer -> now.says(peer, Report::isWitness)))
-                .flatMap(peer -> add(peer).stream())
                 .toList();
+        List<Step> steps = new ArrayList<>();
+        available.forEach(peer -> steps.addAll(add(peer)));
+        List<PeerId> withData = among(available, peer -> !now.says(peer, Report::isWitness));
+        if (members.voters().size() == 1 && withData.size() > 1) {
+            // A take-over, a recovery and a restore leave one voter, and quorums of a fixed size may not fit two.
+            Membership all = members;
+            for (PeerId peer : withData) {
+                all = with(all, peer, false);
+            }
+            steps.add(new Step.Change("adds " + withData, all));
+        }
+        return steps;
     }
 
     /** The only voter has no successor as leader yet, so it is removed in a later step. */

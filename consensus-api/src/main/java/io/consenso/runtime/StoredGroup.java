@@ -7,6 +7,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.Internal;
 import io.consenso.engine.EngineFactory;
 import io.consenso.internal.LengthPrefixed;
+import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -62,6 +63,22 @@ public final class StoredGroup {
     /** Returns the name of the engine that has written the log, or an empty text. */
     public String engine() throws IOException {
         return state().getEngineName();
+    }
+
+    /** Returns the {@linkplain EngineFactory#settings settings} of the engine, or an empty text if it has never been a member. */
+    public String settings() throws IOException {
+        return state().getGroup().getSettings();
+    }
+
+    /** Returns the number of voters to which the {@link #settings} refer. */
+    public int foundingVoters() throws IOException {
+        return state().getGroup().getVotersCount();
+    }
+
+    /** Describes the take-over that has ended the history of this replica, if the replica has learned of one. */
+    public Optional<String> endedBy() throws IOException {
+        RuntimeState state = state();
+        return state.hasEndedBy() ? Optional.of(GroupSetup.describe(state.getEndedBy())) : Optional.empty();
     }
 
     /** Returns the id of the group, or 0 if the replica has not recorded it. */

@@ -14,6 +14,7 @@ import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.bootstrap.MemberAnswers;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.history.commandlog.StoredHistory;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
@@ -385,7 +386,13 @@ public final class SurvivingReplica {
                 .filter(peer -> !peer.equals(node.self()))
                 .forEach(peer -> continuation.addLost(peer.value()));
         if (isTakeOver) {
-            continuation.setUncertainEntries(Math.max(0, report.last().index() - report.committedIndex()));
+            // Raft stores no commit index, but the seals in its log show one.
+            long committed = Math.max(
+                    report.committedIndex(), new StoredHistory(node.resources().storage(), group).committedIndex());
+            continuation.setUncertainEntries(Math.max(0, report.last().index() - committed));
+            continuation.addAllLostAddresses(continuation.getLostList().stream()
+                    .map(peer -> report.members().member(PeerId.of(peer)).address())
+                    .toList());
             continuation.addEndedHistories(stored.state().group().orElseThrow().getContinuationsList().stream()
                     .map(Continuation::getStorageId)
                     .reduce(0L, (earlier, later) -> later));

@@ -8,13 +8,14 @@ import io.consenso.runtime.internal.node.KnownIdentity;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Knows the earlier histories from whose backups a group stems, and how much of their feeds it shares. A recovery from a
- * lost majority adds none, because the survivor may have had entries that the others have replaced. Thread-safe.
+ * Knows the earlier histories from whose backups or stand-bys a group stems, and how much of their feeds it shares. A
+ * take-over shares only the entries that the stand-by knew to be committed, because the former history may have replaced the
+ * others. A recovery from a lost majority does not record these, and so adds no ancestor. Thread-safe.
  */
 final class Ancestors {
     private final KnownIdentity identity;
@@ -41,13 +42,26 @@ final class Ancestors {
     }
 
     /**
-     * Returns the stored ancestors, and the history of the restored snapshot if that snapshot is a backup. This is
-     * decided at each call, because a replica restores its snapshot before it knows whether it is a backup.
+     * Returns the stored ancestors, the history of the restored snapshot if that snapshot is a backup, and those that were
+     * taken over. This is decided at each call, because a replica restores its snapshot before it knows its history.
      */
     private synchronized List<EventPosition> all() {
-        Optional<EventPosition> ofBackup = endOfSnapshot.filter(end -> end.index() == identity.backupIndex() + 1
-                && stored.stream().noneMatch(earlier -> earlier.history().equals(end.history())));
-        return Stream.concat(stored.stream(), ofBackup.stream()).toList();
+        List<EventPosition> all = new ArrayList<>(stored);
+        endOfSnapshot.filter(end -> end.index() == identity.backupIndex() + 1).ifPresent(end -> add(end, all));
+        identity.takenOver()
+                .forEach((historyId, index) ->
+                        add(Place.after(index).in(Optional.of(new GroupIdentity(identity.groupId(), historyId))), all));
+        return all;
+    }
+
+    /** The group shares no more with the earlier ancestors than with this one. */
+    private static void add(EventPosition end, List<EventPosition> earlier) {
+        GroupIdentity history = end.history().orElseThrow();
+        if (earlier.stream().allMatch(other -> other.history().orElseThrow().differsFrom(history))) {
+            earlier.replaceAll(
+                    other -> other.index() > end.index() ? Place.of(end).in(other.history()) : other);
+            earlier.add(end);
+        }
     }
 
     void capture(StoredFeed.Builder feed) {

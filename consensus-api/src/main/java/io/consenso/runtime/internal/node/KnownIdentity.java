@@ -4,7 +4,10 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.GroupIdentity;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,6 +19,7 @@ import java.util.Optional;
 public final class KnownIdentity {
     private volatile long groupId;
     private volatile long backupIndex;
+    private volatile Map<Long, Long> takenOver = Map.of();
     private volatile Optional<GroupIdentity> identity = Optional.empty();
 
     /** Returns the identity, or empty if this replica is not a member yet. */
@@ -33,7 +37,19 @@ public final class KnownIdentity {
         return backupIndex;
     }
 
+    /** Returns the ids of the histories that take-overs have continued, oldest first, with their last entry that is certain. */
+    public Map<Long, Long> takenOver() {
+        return takenOver;
+    }
+
     public synchronized void joined(GroupConfig group) {
+        Map<Long, Long> found = new LinkedHashMap<>();
+        for (Continuation made : group.getContinuationsList()) {
+            if (!made.getOfBackup() && made.getEndedHistoriesCount() > 0) {
+                found.put(made.getEndedHistories(0), made.getLastIndex() - made.getUncertainEntries());
+            }
+        }
+        takenOver = found;
         // A restore begins a new list.
         if (group.getContinuationsCount() > 0 && group.getContinuations(0).getOfBackup()) {
             backupIndex = group.getContinuations(0).getLastIndex();

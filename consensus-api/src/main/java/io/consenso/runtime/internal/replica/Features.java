@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.runtime.internal.bootstrap.Bootstrap;
 import io.consenso.runtime.internal.bootstrap.HistoryFence;
+import io.consenso.runtime.internal.bootstrap.LostMemberNotices;
 import io.consenso.runtime.internal.bootstrap.RemovalNotices;
 import io.consenso.runtime.internal.clock.ClockRounds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
@@ -205,6 +206,7 @@ final class Features {
         return List.of(
                 restoredLog,
                 fence,
+                new LostMemberNotices(loop, stored, bootstrap),
                 bootstrap,
                 new RemovalNotices(loop, current),
                 new CongestionWatch(loop, current),

@@ -95,7 +95,7 @@ public record GroupSetup<M>(
         return ForeignText.line(whole, DESCRIPTION_LENGTH_MAX);
     }
 
-    static String describe(Continuation continuation) {
+    public static String describe(Continuation continuation) {
         if (continuation.getOfBackup()) {
             return "restored on " + continuation.getReplica() + " from a backup of entry " + continuation.getLastIndex()
                     + " and started at " + Instant.ofEpochMilli(continuation.getTimeMillis());

@@ -33,6 +33,7 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
                 + ForeignText.line(GroupSetup.describe(takeOver)) + ". This replica keeps its data, but serves no more."
                 + " To list the commands that the group may lack, run consenso log --data DIR --since "
                 + (last - takeOver.getUncertainEntries() + 1) + overlap
+                + ". Before you send one again, look it up in the group, because idempotency keys expire, by default after a day"
                 + ". To make it a stand-by, move the data aside with consenso remove-group";
     }
 

@@ -20,7 +20,7 @@ import java.util.Optional;
 /**
  * Writes and reads the records of take-overs in the archive. A take-over begins a new history of the group and ends the
  * former ones, whose members may still be running. If this replica's history began with a take-over, this class marks the
- * former histories as ended. It also checks whether another take-over has ended this replica's history, and passes the
+ * former histories as ended, at each check, because an operator may have removed them from the archive. It also checks whether another take-over has ended this replica's history, and passes the
  * result to the {@link HistoryFence}. Loop lane only, unless a method says otherwise.
  *
  * <p>A store such as S3 bills each request, so a member checks only as often as necessary. It checks at its start, and
@@ -36,7 +36,6 @@ final class TakeOverRecords {
     private final Archive archive;
     private final Job job;
     private boolean hasAsked;
-    private boolean hasRecorded;
     private long askedAtNanos;
     private long askedAtIndex;
 
@@ -84,13 +83,9 @@ final class TakeOverRecords {
         askedAtNanos = nowNanos;
         askedAtIndex = loop.progress().commitIndex();
         GroupIdentity own = identity().orElseThrow();
-        List<Continuation> unrecorded = hasRecorded
-                ? List.of()
-                : stored.group().map(GroupConfig::getContinuationsList).orElse(List.of());
-        job.run(() -> recordAndAsk(own, unrecorded), takeOver -> {
-            hasRecorded = true;
-            fence.onArchiveAsked(takeOver);
-        });
+        List<Continuation> made =
+                stored.group().map(GroupConfig::getContinuationsList).orElse(List.of());
+        job.run(() -> recordAndAsk(own, made), fence::onArchiveAsked);
     }
 
     /** Runs on a worker of the archive. */

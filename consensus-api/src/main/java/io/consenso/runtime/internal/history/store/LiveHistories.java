@@ -49,6 +49,22 @@ public final class LiveHistories {
         return live;
     }
 
+    /** Returns the others that no take-over has ended, and that were written after this one, or beside it at its end. */
+    public List<GroupIdentity> outlasting(String group, GroupIdentity own) throws IOException {
+        ArchivedHistory history = archive.history(group, own);
+        long lastMillis = history.lastActivity().timeMillis();
+        long since = Math.max(Math.min(beganMillis(history), lastMillis), lastMillis - SILENCE_MILLIS_MAX);
+        List<GroupIdentity> found = new ArrayList<>();
+        for (ArchivedHistory other : archive.histories(group)) {
+            if (!other.identity().equals(own)
+                    && other.endedBy().isEmpty()
+                    && other.lastActivity().timeMillis() > since) {
+                found.add(other.identity());
+            }
+        }
+        return found;
+    }
+
     private static long beganMillis(ArchivedHistory history) throws IOException {
         return history.registration().map(Registration::beganMillis).orElse(Long.MAX_VALUE);
     }

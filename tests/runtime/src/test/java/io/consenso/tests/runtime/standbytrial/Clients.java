@@ -10,7 +10,6 @@ import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.runtime.Replica;
-import io.consenso.testkit.machine.RegisterMachine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,8 +26,6 @@ import java.util.function.Predicate;
  * must begin with all that were complete before its request. A command's reply ends with its tag.
  */
 final class Clients {
-    private static final String KEY = "tags";
-
     private final Sites sites;
     private final List<String> mistakes;
     private final Map<GroupIdentity, String> longest = new HashMap<>();
@@ -47,7 +44,7 @@ final class Clients {
 
     /** Returns what a running member has applied. */
     static String stateOf(Sites sites, PeerId peer) {
-        return sites.cluster.machine(peer).query(RegisterMachine.get(KEY)).toUtf8();
+        return sites.cluster.machine(peer).tags();
     }
 
     void nextHistoryInherits(String state) {
@@ -70,9 +67,8 @@ final class Clients {
         String inheritedBefore = inherited;
         String tag = sites.random.nextInt(3) == 0 ? "" : "<" + tags++ + ">";
         CompletableFuture<Bytes> answer = tag.isEmpty()
-                ? sites.cluster.query(
-                        via, RegisterMachine.get(KEY), sites.any(List.of(ReadMode.LINEARIZABLE, ReadMode.LEASE)))
-                : sites.cluster.propose(via, RegisterMachine.append(KEY, tag));
+                ? sites.cluster.query(via, Bytes.EMPTY, sites.any(List.of(ReadMode.LINEARIZABLE, ReadMode.LEASE)))
+                : sites.cluster.propose(via, Bytes.ofUtf8(tag));
         var unused = answer.whenComplete((reply, failure) -> {
             if (failure == null) {
                 replica.orElseThrow()

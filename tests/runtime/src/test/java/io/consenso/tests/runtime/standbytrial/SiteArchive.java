@@ -3,12 +3,15 @@
 package io.consenso.tests.runtime.standbytrial;
 
 import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +41,30 @@ final class SiteArchive {
     /** Returns how many histories are recorded as ended. */
     int endedHistories() {
         return store.keys("/ended").size();
+    }
+
+    /** Returns the store without faults. */
+    ArchiveStore direct() {
+        return store;
+    }
+
+    long lastIndex(String group, GroupIdentity history) {
+        try {
+            return new Archive(store).history(group, history).end().index();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Removes the records of take-overs, as an operator does who deletes the folders of earlier histories. */
+    void forgetEnds() {
+        try {
+            for (String key : store.keys("/ended")) {
+                store.delete(key);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     ArchiveStore seenBy(SimulatedNode node) {

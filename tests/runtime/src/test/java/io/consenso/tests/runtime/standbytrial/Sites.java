@@ -8,9 +8,12 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.engine.EngineFactory;
+import io.consenso.paxos.Paxos;
+import io.consenso.paxos.PaxosOptions;
+import io.consenso.raft.Raft;
+import io.consenso.raft.RaftOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
@@ -33,7 +36,7 @@ final class Sites {
     final Simulation simulation;
     final RandomGenerator random;
     final EngineFactory<?> engine;
-    final SimulatedCluster<RegisterMachine> cluster;
+    final SimulatedCluster<TagMachine> cluster;
     final List<PeerId> first;
     final List<PeerId> second;
     final SiteArchive archive;
@@ -60,8 +63,8 @@ final class Sites {
         this.cases = cases;
         archive = new SiteArchive(simulation);
         random = simulation.random("sites");
-        engine = protocol.engine(Protocol.ELECTION_TIMEOUT);
-        cluster = SimulatedCluster.of(simulation, engine, 6, RegisterMachine::new);
+        engine = drawEngine(protocol);
+        cluster = SimulatedCluster.of(simulation, engine, 6, TagMachine::new);
         List<PeerId> low = cluster.peers().subList(0, 3);
         List<PeerId> high = cluster.peers().subList(3, 6);
         first = random.nextBoolean() ? low : high;
@@ -85,6 +88,17 @@ final class Sites {
                 simulation.network().options(other, one, far);
             }
         }
+    }
+
+    private EngineFactory<?> drawEngine(Protocol protocol) {
+        RaftOptions.Builder raft = RaftOptions.builder();
+        PaxosOptions.Builder paxos = PaxosOptions.builder();
+        if (draws(3, "lease reads")) {
+            raft.leaseReads(0.05);
+            paxos.leaseReads(0.05);
+        }
+        paxos.slotsMax(any(List.of(16, 1_024, 4_096)));
+        return protocol == Protocol.RAFT ? Raft.engine(raft.build()) : Paxos.engine(paxos.build());
     }
 
     private Map<PeerId, String> read(PeerId peer) throws IOException {

@@ -4,12 +4,12 @@ package io.consenso.tests.runtime.standbytrial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Standing;
 import io.consenso.runtime.ReplicaListener;
-import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.tests.runtime.fixture.Protocol;
@@ -33,10 +33,11 @@ final class StandbyTrial {
     private static final int STOP_MILLIS = 13_000;
 
     private final Sites sites;
-    private final SimulatedCluster<RegisterMachine> cluster;
+    private final SimulatedCluster<TagMachine> cluster;
     private final SiteFaults faults;
     private final Clients clients;
     private final List<String> mistakes = new ArrayList<>();
+    private final Subscriber subscriber;
 
     /** The nodes that were not part of a take-over, until the operator empties them. */
     private final Set<PeerId> former = new HashSet<>();
@@ -47,13 +48,17 @@ final class StandbyTrial {
     /** The site that the operator wants to vote. */
     private List<PeerId> live;
 
-    private int takeOvers;
+    /** How many ended histories the present one records in the archive, and how many the archive must have. */
+    private int recordedEnds;
+
+    private int endsInArchive;
 
     private StandbyTrial(Sites sites) {
         this.sites = sites;
         cluster = sites.cluster;
         faults = new SiteFaults(sites);
         clients = new Clients(sites, mistakes);
+        subscriber = new Subscriber(sites, mistakes);
         clients.requireSilenceOf(informed::contains);
         live = sites.first;
         cluster.listener(Observer::new);
@@ -79,7 +84,7 @@ final class StandbyTrial {
         settle(standbys());
         suffer(10_000, SiteFaults.Disks.ONE_OR_ANY_STANDBY);
         for (int episode = 0; episode < 2; episode++) {
-            switch (sites.random.nextInt(5)) {
+            switch (sites.random.nextInt(6)) {
                 case 0 -> move("planned move", 15_000);
                 case 1 -> {
                     move("planned move", 7_000);
@@ -90,6 +95,7 @@ final class StandbyTrial {
                     move("move that loses a site", 7_000);
                     lose(lost);
                 }
+                case 3 -> loseUnusually();
                 default -> lose(live);
             }
             settle(standbys());
@@ -129,7 +135,7 @@ final class StandbyTrial {
         sites.first.forEach(
                 one -> sites.second.forEach(other -> sites.simulation.network().reset(one, other)));
         live = sites.otherThan(lost);
-        Optional<String> inherited = new TakeOver(sites, live).run();
+        Optional<TakeOver.Inheritance> inherited = new TakeOver(sites, live).run();
         if (inherited.isEmpty()) {
             sites.want(cluster.peers(), live, lost, 0);
             sites.start(live);
@@ -139,23 +145,72 @@ final class StandbyTrial {
             sites.start(lost);
             return;
         }
-        sites.note("take-over");
-        takeOvers++;
-        former.addAll(lost);
-        clients.nextHistoryInherits(inherited.get());
-        sites.want(live, live, List.of(), 0);
-        sites.start(live);
-        suffer(8_000, SiteFaults.Disks.NONE);
-        settle(List.of());
+        beginHistory("take-over", inherited.get(), lost);
         letReturn(lost, hasCrashed);
         requireRefusalToStart(lost);
         goBack(lost);
     }
 
+    /** The old site has no learners that it could ask, so it may serve for a moment when it returns. */
+    private void loseUnusually() {
+        List<PeerId> lost = live;
+        List<PeerId> standbys = standbys();
+        faults.cutSites(true);
+        sites.want(lost, lost, List.of(), 0);
+        settle(List.of());
+        sites.note("stand-bys dropped from the list");
+        GroupIdentity history = sites.history(lost.get(0)).orElseThrow();
+        boolean restores = sites.hasArchive && sites.random.nextBoolean();
+        if (restores) {
+            long index = cluster.status(lost.get(0)).appliedIndex();
+            await("the archive", SETTLE_MILLIS, () -> sites.archive.lastIndex(cluster.name(), history) >= index);
+        }
+        sites.stopped.addAll(lost);
+        lost.forEach(cluster::crash);
+        sites.archive.cutOff.addAll(lost);
+        sites.first.forEach(
+                one -> sites.second.forEach(other -> sites.simulation.network().reset(one, other)));
+        live = standbys;
+        var operator = new TakeOver(sites, live);
+        if (restores) {
+            beginHistory("restore", operator.restore(history), lost);
+            sites.archive.cutOff.clear();
+        } else {
+            beginHistory("take-over", operator.run().orElseThrow(), lost);
+        }
+        sites.start(lost);
+        faults.cutSites(false);
+        await("the stop of the former members", STOP_MILLIS, () -> lost.stream().noneMatch(this::isUninformedMember));
+        requireRefusalToStart(lost);
+        goBack(lost);
+    }
+
+    private void beginHistory(String how, TakeOver.Inheritance inherited, List<PeerId> lost) {
+        sites.note(how);
+        // A restored group does not know of earlier take-overs.
+        recordedEnds = how.equals("restore") ? 1 : recordedEnds + 1;
+        endsInArchive++;
+        former.addAll(lost);
+        clients.nextHistoryInherits(inherited.tags());
+        subscriber.nextHistoryShares(inherited.certainIndex());
+        sites.want(live, live, List.of(), 0);
+        sites.start(live);
+        suffer(8_000, SiteFaults.Disks.NONE);
+        settle(List.of());
+        if (sites.hasArchive && sites.draws(3, "earlier history removed from the archive")) {
+            sites.archive.forgetEnds();
+            endsInArchive = recordedEnds;
+        }
+        if (sites.hasArchive) {
+            await("the record in the archive", STOP_MILLIS, () -> sites.archive.endedHistories() == endsInArchive);
+        }
+        subscriber.moveTo(sites.any(live));
+        work(500);
+    }
+
     private void letReturn(List<PeerId> lost, boolean hasCrashed) {
         boolean hasOnlyArchive = sites.hasArchive && sites.draws(2, "return with only the archive");
         if (hasOnlyArchive) {
-            await("the record in the archive", STOP_MILLIS, () -> sites.archive.endedHistories() == takeOvers);
             sites.archive.cutOff.clear();
         }
         if (hasCrashed && sites.draws(2, "start that can ask")) {
@@ -236,7 +291,17 @@ final class StandbyTrial {
         assertThat(cluster.peers())
                 .allMatch(peer -> Clients.stateOf(sites, peer).equals(state), "has " + state);
         clients.checkFinal(sites.history(live.get(0)).orElseThrow(), state);
+        checkSubscriber(live.get(0));
         assertThat(mistakes).isEmpty();
+    }
+
+    private void checkSubscriber(PeerId peer) {
+        // The first subscription may end because it is ahead of a new history.
+        subscriber.moveTo(peer);
+        sites.simulation.run(Duration.ofSeconds(1));
+        subscriber.moveTo(peer);
+        sites.simulation.runUntil(() -> subscriber.tags().equals(Clients.stateOf(sites, peer)), Duration.ofSeconds(5));
+        assertThat(subscriber.tags()).as("the tags of the subscriber").isEqualTo(Clients.stateOf(sites, peer));
     }
 
     /** Ends the faults, and waits until all lists have arrived and the roles are as wanted. */
@@ -278,6 +343,9 @@ final class StandbyTrial {
 
     private void step() {
         clients.send(sites.any(cluster.peers()));
+        if (sites.random.nextInt(30) == 0) {
+            subscriber.moveTo(sites.any(live));
+        }
         sites.simulation.run(Duration.ofMillis(sites.random.nextInt(1, 250)));
         for (PeerId peer : cluster.peers()) {
             if (cluster.replica(peer).isEmpty() && cluster.isHalted(peer)) {

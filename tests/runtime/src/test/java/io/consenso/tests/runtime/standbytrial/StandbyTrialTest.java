@@ -46,7 +46,10 @@ class StandbyTrialTest extends EngineTest {
                     .containsKeys("planned move", "reversed move", "move that loses a site", "take-over", "move back")
                     .containsKeys("crashed site", "cut-off site", "start that can ask", "refused start")
                     .containsKeys("return with only the archive", "return under faults", "failing archive")
-                    .containsKeys("lost disk of a stand-by", "lost disk of a voter", "failing list", "idle clients");
+                    .containsKeys("lost disk of a stand-by", "lost disk of a voter", "failing list", "idle clients")
+                    .containsKeys("lease reads", "stand-bys dropped from the list", "restore")
+                    .containsKeys(
+                            "earlier history removed from the archive", "subscriber that continues in a new history");
         }
     }
 }

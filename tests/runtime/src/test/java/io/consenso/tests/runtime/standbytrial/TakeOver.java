@@ -4,8 +4,10 @@ package io.consenso.tests.runtime.standbytrial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.runtime.Backup;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.StoredGroup;
 import io.consenso.runtime.SurvivingReplica;
@@ -40,16 +42,23 @@ final class TakeOver {
         T run(SurvivingReplica replica) throws IOException;
     }
 
+    private interface Tool<T> {
+        Optional<T> run(SimulatedNode node) throws IOException;
+    }
+
+    /** What the new history begins with, and the last entry that it shares with the former one for certain. */
+    record Inheritance(String tags, long certainIndex) {}
+
     TakeOver(Sites sites, List<PeerId> site) {
         this.sites = sites;
         this.site = site;
     }
 
     /**
-     * Stops the site, and leaves it stopped. Returns what the chosen copy had applied. Returns empty and changes nothing
+     * Stops the site, and leaves it stopped. Returns what the chosen copy had. Returns empty and changes nothing
      * if the site has a majority, or no usable copy.
      */
-    Optional<String> run() {
+    Optional<Inheritance> run() {
         site.forEach(this::stop);
         List<SurvivingReplica.Report> copies = site.stream()
                 .flatMap(peer -> offline(peer, SurvivingReplica::check).stream())
@@ -69,7 +78,26 @@ final class TakeOver {
         site.stream()
                 .filter(peer -> !peer.equals(chosen))
                 .forEach(peer -> sites.cluster.node(peer).disk().wipe());
-        return Optional.of(applied.getOrDefault(chosen, ""));
+        return Optional.of(new Inheritance(
+                applied.getOrDefault(chosen, ""), newest.orElseThrow().committedIndex()));
+    }
+
+    /** Does what {@code consenso restore --take-over} does, on empty disks. Leaves the site stopped. */
+    Inheritance restore(GroupIdentity history) {
+        site.forEach(this::stop);
+        site.forEach(peer -> sites.cluster.node(peer).disk().wipe());
+        PeerId chosen = sites.any(site);
+        String group = sites.cluster.name();
+        long index = withStopped(chosen, node -> {
+                    Storage storage = node.storage();
+                    long restored = Backup.restoreArchive(
+                                    sites.archive.direct(), "latest", history.toString(), storage, group, chosen)
+                            .index();
+                    Backup.declareTakeOver(storage, group);
+                    return Optional.of(restored);
+                })
+                .orElseThrow();
+        return new Inheritance("", index);
     }
 
     private void stop(PeerId peer) {
@@ -107,23 +135,32 @@ final class TakeOver {
 
     /** Runs a command on the data of a stopped node. Returns empty if the node has never been a member. */
     private <T> Optional<T> offline(PeerId peer, Command<T> command) {
+        return withStopped(peer, node -> open(node, command));
+    }
+
+    private <T> Optional<T> withStopped(PeerId peer, Tool<T> tool) {
         SimulatedNode node = sites.cluster.node(peer);
         node.program(started -> {});
         node.restart();
-        Optional<T> result =
-                sites.cluster.await(node.call(() -> CompletableFuture.completedFuture(open(node, command))), LIMIT);
+        Optional<T> result = sites.cluster.await(
+                node.call(() -> {
+                    try {
+                        return CompletableFuture.completedFuture(tool.run(node));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                }),
+                LIMIT);
         node.kill();
         sites.cluster.forgetReplacement(peer);
         return result;
     }
 
-    private <T> Optional<T> open(SimulatedNode node, Command<T> command) {
+    private <T> Optional<T> open(SimulatedNode node, Command<T> command) throws IOException {
         Storage storage = node.storage();
         try (Node opened = Node.start(node.transport(), self -> storage, node.host())) {
             StoredGroup stored = new StoredGroup(storage, sites.cluster.name());
             return Optional.of(command.run(stored.survivorWithoutAsking(opened, sites.engine)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         } catch (IllegalStateException e) {
             assertThat(e).hasMessageContaining("has never been a member");
             return Optional.empty();
