@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
  */
 final class FileOwnership implements Closeable {
     private static final String ROOT = "root";
-    private static final Pattern PARTS = Pattern.compile("(STORAGE|MARK)(\\.tmp)?|LOCK|log|snapshots|damaged-\\d+");
+    private static final Pattern PARTS =
+            Pattern.compile("(STORAGE|MARK)(\\.tmp)?|LOCK|log|snapshots|(damaged|outdated)-\\d+");
 
     private final Path directory;
     private final PosixFileAttributes node;

@@ -10,10 +10,12 @@ import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.cli.internal.log.GroupLog;
 import io.consenso.cli.internal.log.LogLine;
 import io.consenso.cli.internal.log.MergedLogs;
+import io.consenso.cli.internal.log.Repetitions;
 import io.consenso.client.Admin;
 import io.consenso.runtime.internal.history.commandlog.CommandReader;
 import io.consenso.runtime.internal.history.commandlog.LogNotices;
 import io.consenso.runtime.internal.history.commandlog.LogSource;
+import io.consenso.runtime.internal.history.commandlog.LoggedCommand;
 import io.consenso.runtime.internal.history.commandlog.StoredHistory;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.Moment;
@@ -80,6 +82,9 @@ final class LogCommand extends ReadingCommand {
     private Moment until;
     private boolean isIncomplete;
 
+    /** Null unless the output marks the commands that may be retries. */
+    private Repetitions repetitions;
+
     @Override
     int run() throws IOException, InterruptedException {
         since = Moment.parse(sinceText);
@@ -138,9 +143,34 @@ final class LogCommand extends ReadingCommand {
             for (String name : groups) {
                 StoredHistory stored = new StoredHistory(storage, name);
                 logs.add(log(name, LogSource.stored(stored), stored.committedIndex()));
+                // Only a state on disk has idempotency keys.
+                if (since.isIndex()
+                        && since.index() > 0
+                        && storage.stateDirectory(name).filter(Files::exists).isPresent()) {
+                    repetitions = repetitionsBefore(stored);
+                }
             }
             printAll(logs);
         }
+    }
+
+    private Repetitions repetitionsBefore(StoredHistory stored) throws IOException {
+        var earlier = new Repetitions();
+        var reader = new CommandReader(
+                LogSource.stored(stored), Moment.ofIndex(0), Moment.ofIndex(since.index() - 1), new LogNotices() {
+                    @Override
+                    public void note(String text) {}
+
+                    @Override
+                    public void incomplete(String text) {
+                        new Notices(stored.group()).note("some retries may not be marked, because " + text);
+                    }
+                });
+        reader.findEnd();
+        for (LoggedCommand next = reader.next(); next != null; next = reader.next()) {
+            earlier.add(next);
+        }
+        return earlier;
     }
 
     @Override
@@ -189,7 +219,9 @@ final class LogCommand extends ReadingCommand {
     }
 
     /** Returns false if nobody reads the output any more. */
-    private boolean printIfWanted(LogLine line) {
+    private boolean printIfWanted(LogLine read) {
+        LogLine line =
+                repetitions == null ? read : new LogLine(read.log(), read.command(), repetitions.add(read.command()));
         if (grep != null && !line.contains(grep)) {
             return true;
         }

@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Words;
 import io.consenso.cli.internal.PartitionName;
 import io.consenso.cli.internal.RecoveryPlan;
+import io.consenso.cli.internal.StoredEngine;
 import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
@@ -15,6 +16,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.StoredGroup;
 import io.consenso.runtime.SurvivingReplica;
 import io.consenso.spi.Storage;
+import io.consenso.storage.rocksdb.GroupRemoval;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
@@ -151,7 +153,7 @@ final class RecoverCommand extends DirectoryCommand {
                             data, bound, addresses.keySet(), gone, wait, yes, progress)
                     .plan(storage, set);
             Optional<Path> aside = yes
-                    ? new RecoverySteps(data, bound, progress)
+                    ? new RecoverySteps(data, bound, progress, GroupRemoval::moveAside)
                             .carryOut(plans, storage.self(), storage.cluster(), each -> each.continueAlone(author()))
                     : Optional.empty();
             return new PartitionsResult(yes, plans, aside.map(Path::toString).orElse(null));
@@ -220,12 +222,11 @@ final class RecoverCommand extends DirectoryCommand {
                     + damage.get().cause()
                     + ". Nothing has changed. Continue with another replica, or restore a backup.");
         }
+        EngineFactory<?> found = StoredEngine.of(new StoredGroup(storage, name));
+        String word = engine == null ? found.name() : Words.keyword("--engine", engine, List.of("raft", "paxos"));
         // SurvivingReplica refuses a wrong engine.
-        String word = engine == null
-                ? new StoredGroup(storage, name).engine()
-                : Words.keyword("--engine", engine, List.of("raft", "paxos"));
-        boolean isPaxos = word.equals(Paxos.engine().name());
-        return new Survivor(storage.self(), storage.cluster(), name, isPaxos ? Paxos.engine() : Raft.engine());
+        EngineFactory<?> named = word.equals(Paxos.engine().name()) ? Paxos.engine() : Raft.engine();
+        return new Survivor(storage.self(), storage.cluster(), name, word.equals(found.name()) ? found : named);
     }
 
     private Node start(Survivor survivor, Map<PeerId, InetSocketAddress> addresses, Storage.Provider storage)

@@ -10,7 +10,6 @@ import io.consenso.runtime.StoredGroup;
 import io.consenso.runtime.SurvivingReplica;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
-import io.consenso.storage.rocksdb.GroupRemoval;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import java.io.Closeable;
@@ -18,9 +17,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Carries out the part of one node in the plans of a recovery or a take-over. */
-record RecoverySteps(Path data, Network network, Progress progress) {
+record RecoverySteps(Path data, Network network, Progress progress, Removal removal) {
+    /** Moves groups aside, and returns their folder. */
+    interface Removal {
+        Path moveAside(Path data, List<String> groups, Consumer<String> progress) throws IOException;
+    }
+
     /** Listens at the address of a node. */
     interface Network {
         Transport bind(PeerId self, String cluster) throws IOException;
@@ -49,7 +54,7 @@ record RecoverySteps(Path data, Network network, Progress progress) {
             }
             return outdated.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(GroupRemoval.moveAside(data, outdated, progress::step));
+                    : Optional.of(removal.moveAside(data, outdated, progress::step));
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage() + ". The change is incomplete. Repeat the command on all nodes before you start any",

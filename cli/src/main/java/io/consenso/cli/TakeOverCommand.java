@@ -15,6 +15,7 @@ import io.consenso.runtime.StoredGroup;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Transport;
+import io.consenso.storage.rocksdb.GroupRemoval;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
 import io.consenso.transport.netty.NettyOptions;
 import java.io.IOException;
@@ -57,7 +58,7 @@ final class TakeOverCommand extends DirectoryCommand {
     @Option(names = "--group", paramLabel = "NAME", description = "Only this group; by default, all in the directory.")
     private String group;
 
-    @Option(names = "--archive", paramLabel = "LOCATION", description = "Refuses if this archive has more entries.")
+    @Option(names = "--archive", paramLabel = "LOCATION", description = "Refuses if this archive has newer data.")
     private String archive;
 
     @Option(
@@ -97,7 +98,7 @@ final class TakeOverCommand extends DirectoryCommand {
             // The groups of an application may depend on each other, so they move together.
             boolean acts = yes && plans.stream().allMatch(plan -> plan.refusal() == null);
             Optional<Path> aside = acts
-                    ? new RecoverySteps(data, bound, progress)
+                    ? new RecoverySteps(data, bound, progress, GroupRemoval::moveOutdatedAside)
                             .carryOut(plans, storage.self(), storage.cluster(), replica -> replica.takeOver(author))
                     : Optional.empty();
             result = new Result(acts, plans, aside.map(Path::toString).orElse(null));
@@ -148,7 +149,10 @@ final class TakeOverCommand extends DirectoryCommand {
             List<SurvivingCopy> all = new CopyExchange(node.transport(), "take-over", others, options)
                     .exchange(own, wait, progress::step);
             lines.addAll(TakeOverPlan.describeLost(all, survivors));
-            return TakeOverPlan.ofAll(all, Optional.ofNullable(store).map(Archive::new));
+            List<RecoveryPlan> plans =
+                    TakeOverPlan.ofAll(all, Optional.ofNullable(store).map(Archive::new));
+            lines.addAll(TakeOverPlan.describeUncertain(plans, all));
+            return plans;
         }
     }
 
@@ -191,7 +195,8 @@ final class TakeOverCommand extends DirectoryCommand {
         result.groups().forEach(plan -> lines.add(TakeOverPlan.describe(plan)));
         boolean isRefused = result.groups().stream().anyMatch(plan -> plan.refusal() != null);
         if (result.movedTo() != null) {
-            lines.add("The outdated copies of this node are in " + result.movedTo() + ".");
+            lines.add("The outdated copies of this node are in " + result.movedTo()
+                    + ". The node deletes them if the new copies need the room.");
         }
         if (result.done()) {
             lines.add(

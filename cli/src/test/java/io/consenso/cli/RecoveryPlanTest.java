@@ -24,7 +24,7 @@ class RecoveryPlanTest {
                 .map(side -> side.chars().mapToObj(Character::toString).toList())
                 .toList();
         return new SurvivingCopy(
-                GROUP, node, 7, List.of(histories), voters.contains(node), Map.of(), quorums, log, null);
+                GROUP, node, 7, List.of(histories), voters.contains(node), Map.of(), quorums, 0, log, null, null);
     }
 
     private static SurvivingCopy.LogEnd at(long epoch, long index) {
@@ -97,7 +97,9 @@ class RecoveryPlanTest {
                 true,
                 Map.of("a", "", "b", "", "f", ""),
                 List.of(List.of("a", "b")),
+                0,
                 at(1, 5),
+                null,
                 null);
         assertThatThrownBy(() -> plan(stale)).hasMessageStartingWith("[f] hold copies, too");
     }
@@ -118,8 +120,8 @@ class RecoveryPlanTest {
 
     @Test
     void aDamagedCopyMattersOnlyWithoutAMajority() {
-        SurvivingCopy damaged =
-                new SurvivingCopy(GROUP, "c", 0, List.of(), false, Map.of(), List.of(), at(0, 0), "bad checksum");
+        SurvivingCopy damaged = new SurvivingCopy(
+                GROUP, "c", 0, List.of(), false, Map.of(), List.of(), 0, at(0, 0), null, "bad checksum");
         assertThat(plan(damaged, copy("a", "abc", at(1, 5)))).contains("is not recovered", "bad checksum");
         assertThat(plan(damaged, copy("a", "abc", at(1, 5)), copy("b", "abc", at(1, 5))))
                 .isEmpty();

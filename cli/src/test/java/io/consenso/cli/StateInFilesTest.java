@@ -127,13 +127,17 @@ final class StateInFilesTest {
     }
 
     private static Replica replica(Node node) throws IOException {
+        return replica(node, 0);
+    }
+
+    private static Replica replica(Node node, int trailingEntries) throws IOException {
         return node.replica(GROUP)
                 .engine(Raft.engine())
                 .stateMachine(new Commands())
                 .options(ReplicaOptions.builder()
                         .servesClients(true)
                         .requestTimeout(Duration.ofMinutes(1))
-                        .trailingEntries(0)
+                        .trailingEntries(trailingEntries)
                         .build())
                 .start();
     }
@@ -198,6 +202,26 @@ final class StateInFilesTest {
         assertThat(run(Consenso.FAILED, "repair", "--yes", "--data=" + data)).contains("this is the only copy");
         assertThat(run(Consenso.FAILED, "recover", "--data=" + data, "--peers=a=" + address()))
                 .contains("has changed");
+    }
+
+    @Test
+    void aListOfLostCommandsIsCompleteOrFailsAndMarksRetries() throws Exception {
+        long first;
+        try (Node node = start(data)) {
+            Replica replica = replica(node, 1_000);
+            replica.propose(Bytes.ofUtf8("payment-1")).get();
+            first = replica.status().appliedIndex();
+            replica.propose(Bytes.ofUtf8("payment-2")).get();
+            replica.propose(Bytes.ofUtf8("payment-1")).get();
+        }
+
+        assertThat(run(0, "log", "--data=" + data, "--since=" + (first + 1))
+                        .lines()
+                        .filter(line -> line.contains("payment")))
+                .satisfiesExactly(
+                        line -> assertThat(line).endsWith("payment-2"),
+                        line -> assertThat(line).contains("payment-1  same as entry "));
+        assertThat(run(1, "log", "--data=" + data, "--since=2")).contains("the log begins with entry", "archive");
     }
 
     @Test

@@ -15,7 +15,9 @@ import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
+import io.consenso.paxos.PaxosOptions;
 import io.consenso.raft.Raft;
+import io.consenso.raft.RaftOptions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -50,6 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs two sites with real sockets and disks. Each letter of a text such as "def" is the id of a node. */
@@ -111,6 +114,11 @@ class TakeOverCommandTest {
         awaitEnd("abc");
         stop("abc");
         assertThatThrownBy(() -> start("a", list("abc", "def"))).hasMessageContaining("a take-over has ended");
+        stop("a");
+        assertThat(takeOver(1, "abc", " --yes --force"))
+                .allSatisfy(output -> assertThat(output)
+                        .contains("an earlier take-over has ended the history on a")
+                        .doesNotContain("Done"));
         write("4", "def");
         assertState("def", "1\n2\n3\n4\n");
     }
@@ -202,6 +210,64 @@ class TakeOverCommandTest {
         assertThat(takeOver(1, "d", " --yes --archive " + misspelt).get(0)).contains("the archive has nothing");
         assertThat(misspelt).doesNotExist();
         assertThat(takeOver(0, "de", " --yes --archive " + archive).get(0)).contains("continues on e", "Done.");
+    }
+
+    static Stream<EngineFactory<?>> unusualEngines() {
+        return Stream.of(
+                Raft.engine(RaftOptions.builder().leaseReads(0.01).build()),
+                Paxos.engine(
+                        PaxosOptions.builder().leaseReads(0.01).slotsMax(4_096).build()),
+                Paxos.engine(PaxosOptions.builder().quorums(3, 1).build()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unusualEngines")
+    void aGroupWithOtherOptionsOfItsEngineTakesOver(EngineFactory<?> unusual) throws IOException {
+        engine = unusual;
+        found("abc", "def");
+        write("1", "def");
+        stop("defabc");
+
+        assertThat(run(0, "recover --data " + directory.resolve("a") + " --peers " + list("abc", "")))
+                .contains("members afterwards: [a]");
+        assertThat(takeOver(0, "def", " --yes")).anyMatch(output -> output.contains("outdated-"));
+        found("def", "");
+        assertState("def", "1\n");
+    }
+
+    @Test
+    void aLaterHistoryInTheArchiveIsNotGivenUpSilently() throws IOException {
+        Path archive = directory.resolve("archive");
+        try (ArchiveStore store = ArchiveStore.open(archive.toString())) {
+            options.archive(store);
+            found("a", "d");
+            write("1", "d");
+            until(() -> archivedIndex(store) >= appliedIndex("d"));
+            stop("ad");
+            run(0, "remove-group orders --yes --data " + directory.resolve("a"));
+            run(0, "restore " + archive + " --id a --data " + directory.resolve("a"));
+            found("a", "");
+            write("after the restore", "a");
+            until(() -> archivedIndex(store) >= appliedIndex("a"));
+            stop("a");
+        }
+
+        assertThat(takeOver(1, "d", " --yes --archive " + archive).get(0))
+                .contains("the archive has the newer histories", "Nothing has changed");
+    }
+
+    @Test
+    void anOldSiteThatHasDroppedItsStandbysStops() throws IOException {
+        found("a", "d");
+        write("1", "d");
+        stop("da");
+        found("a", "");
+        stop("a");
+
+        takeOver(0, "d", " --yes");
+        found("d", "");
+        start("a", list("a", ""));
+        awaitEnd("a");
     }
 
     /** The new site has the lower ids, which usually dial, and its list does not name the old one. */
@@ -410,7 +476,7 @@ class TakeOverCommandTest {
                 .map(line -> CompletableFuture.supplyAsync(() -> run(expectedCode, line), terminals))
                 .toList();
         List<String> outputs = runs.stream().map(CompletableFuture::join).toList();
-        assertThat(outputs).allSatisfy(output -> assertThat(output).doesNotContain("recover", "partition"));
+        assertThat(outputs).allSatisfy(output -> assertThat(output).doesNotContain("recovered", "partition"));
         return outputs;
     }
 

@@ -46,7 +46,7 @@ public final class CopyExchange {
         this.others = others;
         this.options = options;
         // A build that would plan differently must use another number.
-        channel = set + ".recover-1";
+        channel = set + ".recover-2";
     }
 
     /** Returns the copies of all nodes. Throws {@link IllegalStateException} unless each has taken part in time. */

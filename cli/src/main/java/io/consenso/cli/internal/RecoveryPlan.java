@@ -115,7 +115,8 @@ public record RecoveryPlan(
         return mostRecent(copies)
                 .filter(newest -> newest.quorums().stream()
                         .allMatch(voters ->
-                                2 * voters.stream().filter(members::contains).count() > voters.size()))
+                                voters.stream().filter(members::contains).count()
+                                        >= Math.max(voters.size() / 2 + 1, newest.fixedQuorum())))
                 .isPresent();
     }
 

@@ -5,11 +5,11 @@ package io.consenso.cli.internal;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.paxos.Paxos;
-import io.consenso.raft.Raft;
+import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.StoredGroup;
 import io.consenso.runtime.SurvivingReplica;
+import io.consenso.runtime.internal.history.commandlog.StoredHistory;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
 import java.io.IOException;
@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param isMember whether this storage is among the members in its own log
  * @param members the stored address of each member, also of those without a vote
  * @param quorums the voters, and during a joint change also the next ones. An election needs a majority of each
+ * @param fixedQuorum how many voters the engine needs instead, or 0 if it uses majorities
+ * @param endedBy the take-over that has ended this history, if the copy knows of one
  * @param problem why the copy cannot be judged. Then only the group and the node are known
  */
 public record SurvivingCopy(
@@ -37,7 +39,9 @@ public record SurvivingCopy(
         boolean isMember,
         Map<String, String> members,
         List<List<String>> quorums,
+        int fixedQuorum,
         LogEnd log,
+        @Nullable String endedBy,
         @Nullable String problem) {
     private static final String BACKUP = "it is a restored backup";
 
@@ -52,7 +56,7 @@ public record SurvivingCopy(
     /**
      * Verifies and describes the data of a group. Returns empty if the replica has never had any.
      *
-     * @throws IllegalArgumentException if its engine has other settings than the defaults
+     * @throws IllegalArgumentException if the group has an engine of its own
      */
     public static Optional<SurvivingCopy> read(Node node, ReadOnlyStorage storage, String group) {
         String problem;
@@ -64,7 +68,7 @@ public record SurvivingCopy(
                 problem = "its state differs from that of the other members";
             } else if (new StoredPartitions(storage).hasRun(group)) {
                 StoredGroup stored = new StoredGroup(storage, group);
-                return Optional.of(of(group, stored, survivor(node, stored).check()));
+                return Optional.of(of(group, storage, survivor(node, stored).check()));
             } else if (storage.snapshots(group).latest().isPresent()) {
                 problem = BACKUP;
             } else {
@@ -74,17 +78,26 @@ public record SurvivingCopy(
             problem = ForeignText.reason(e);
         }
         return Optional.of(new SurvivingCopy(
-                group, node.self().value(), 0, List.of(), false, Map.of(), List.of(), new LogEnd(0, 0, 0, 0), problem));
+                group,
+                node.self().value(),
+                0,
+                List.of(),
+                false,
+                Map.of(),
+                List.of(),
+                0,
+                new LogEnd(0, 0, 0, 0),
+                null,
+                problem));
     }
 
     /** Returns the replica with the engine that has written it. It does not ask the other members. */
     public static SurvivingReplica survivor(Node node, StoredGroup stored) throws IOException {
-        return stored.survivorWithoutAsking(
-                node, stored.engine().equals(Paxos.engine().name()) ? Paxos.engine() : Raft.engine());
+        return stored.survivorWithoutAsking(node, StoredEngine.of(stored));
     }
 
-    private static SurvivingCopy of(String group, StoredGroup stored, SurvivingReplica.Report report)
-            throws IOException {
+    private static SurvivingCopy of(String group, Storage storage, SurvivingReplica.Report report) throws IOException {
+        StoredGroup stored = new StoredGroup(storage, group);
         Membership members = report.members();
         List<List<String>> quorums = Stream.concat(
                         Stream.of(members.voters()),
@@ -93,6 +106,12 @@ public record SurvivingCopy(
                 .toList();
         Map<String, String> addresses = new TreeMap<>();
         members.members().forEach((peer, member) -> addresses.put(peer.value(), member.address()));
+        EngineFactory<?> engine = StoredEngine.of(stored);
+        Membership voters = Membership.of(members.voters());
+        int needed = Math.max(engine.electionQuorum(voters), engine.writeQuorum(voters));
+        long sealed = members.isWitness(report.self()) ? 0 : new StoredHistory(storage, group).committedIndex();
+        long committed =
+                Math.max(report.committedIndex(), Math.min(sealed, report.last().index()));
         return new SurvivingCopy(
                 group,
                 report.self().value(),
@@ -101,7 +120,9 @@ public record SurvivingCopy(
                 report.refusal().isEmpty(),
                 addresses,
                 quorums,
-                new LogEnd(report.last().epoch(), report.last().index(), report.committedIndex(), report.missing()),
+                needed == voters.voters().size() / 2 + 1 ? 0 : needed,
+                new LogEnd(report.last().epoch(), report.last().index(), committed, report.missing()),
+                stored.endedBy().orElse(null),
                 null);
     }
 

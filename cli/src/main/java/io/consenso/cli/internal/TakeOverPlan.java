@@ -5,6 +5,9 @@ package io.consenso.cli.internal;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.ArchiveDamageException;
+import io.consenso.runtime.internal.history.store.ArchivedHistory;
+import io.consenso.runtime.internal.history.store.LiveHistories;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Plans a take-over. It is a recovery of each group, unless the archive has more than the most recent copy. */
+/** Plans a take-over. It is a recovery of each group, unless its history has ended or the archive has newer data. */
 public final class TakeOverPlan {
     private TakeOverPlan() {}
 
@@ -31,9 +34,7 @@ public final class TakeOverPlan {
         List<RecoveryPlan> plans = new ArrayList<>();
         for (Map.Entry<String, List<SurvivingCopy>> group : byGroup.entrySet()) {
             RecoveryPlan plan = of(group.getKey(), group.getValue());
-            Optional<SurvivingCopy> chosen = group.getValue().stream()
-                    .filter(copy -> copy.node().equals(plan.recoveredOn()))
-                    .findFirst();
+            Optional<SurvivingCopy> chosen = chosenBy(plan, copies);
             plans.add(chosen.isPresent() && archive.isPresent() ? checked(plan, chosen.get(), archive.get()) : plan);
         }
         return plans;
@@ -41,6 +42,17 @@ public final class TakeOverPlan {
 
     /** A recovery advises to start the nodes for a repair, but stand-bys cannot repair a copy without a leader. */
     private static RecoveryPlan of(String group, List<SurvivingCopy> copies) {
+        Optional<SurvivingCopy> ended = copies.stream()
+                .filter(copy -> copy.endedBy() != null && copies.stream().allMatch(other -> other.leadsTo(copy)))
+                .min(Comparator.comparing(SurvivingCopy::node));
+        if (ended.isPresent()) {
+            return RecoveryPlan.refused(
+                    group,
+                    "an earlier take-over has ended the history on "
+                            + ended.get().node() + ": the group was "
+                            + ended.get().endedBy() + ". Take over on the stand-bys of that site. If all its data is"
+                            + " lost, use 'consenso restore --take-over' or 'consenso recover'");
+        }
         RecoveryPlan plan = RecoveryPlan.of(group, copies);
         return copies.stream()
                 .filter(copy -> plan.refusal() != null && copy.problem() != null)
@@ -81,19 +93,59 @@ public final class TakeOverPlan {
         return lines;
     }
 
+    /** Returns a line for each chosen copy, which says how to find the commands that it may lack. */
+    public static List<String> describeUncertain(List<RecoveryPlan> plans, List<SurvivingCopy> copies) {
+        return plans.stream()
+                .flatMap(plan -> chosenBy(plan, copies).stream())
+                .map(copy -> "If the lost site returns, 'consenso log --data DIR --group " + copy.group() + " --since "
+                        + (copy.log().committedIndex() + 1) + "' lists the commands there that may be lost.")
+                .toList();
+    }
+
+    private static Optional<SurvivingCopy> chosenBy(RecoveryPlan plan, List<SurvivingCopy> copies) {
+        return copies.stream()
+                .filter(copy -> copy.group().equals(plan.group()) && copy.node().equals(plan.recoveredOn()))
+                .findFirst();
+    }
+
     private static RecoveryPlan checked(RecoveryPlan plan, SurvivingCopy chosen, Archive archive) throws IOException {
         long historyId = chosen.histories().stream().reduce(0L, (earlier, later) -> later);
-        LogPoint end = archive.history(plan.group(), new GroupIdentity(chosen.groupId(), historyId))
-                .end();
-        if (end.index() == 0) {
+        var identity = new GroupIdentity(chosen.groupId(), historyId);
+        ArchivedHistory own = archive.history(plan.group(), identity);
+        LogPoint end = own.end();
+        List<GroupIdentity> newer = new LiveHistories(archive).outlasting(plan.group(), identity);
+        String remedy = ". Use 'consenso restore --take-over', which loses less. To give that up, leave out --archive";
+        if (!newer.isEmpty()) {
+            return RecoveryPlan.refused(
+                    plan.group(),
+                    "the archive has the newer histories " + newer + ", but the most recent copy is of " + identity
+                            + remedy + "; their members then do not stop by themselves");
+        } else if (end.index() == 0) {
             return RecoveryPlan.refused(plan.group(), "the archive has nothing of it. Correct or leave out --archive");
         } else if (end.index() > chosen.log().index()) {
             return RecoveryPlan.refused(
                     plan.group(),
                     "the archive reaches " + end + ", but the most recent copy only entry "
-                            + chosen.log().index() + ". Use 'consenso restore --take-over', which loses less."
-                            + " To give those entries up, leave out --archive");
+                            + chosen.log().index() + remedy);
+        } else if (mayDiffer(chosen.log(), own, end.index())) {
+            return RecoveryPlan.refused(
+                    plan.group(),
+                    "the archive reaches " + end + ", but the most recent copy is certain only up to entry "
+                            + chosen.log().committedIndex() + remedy);
         }
         return plan;
+    }
+
+    /** A long log can still lack archived entries: it may have gaps, or end with those of a leader that was replaced. */
+    private static boolean mayDiffer(SurvivingCopy.LogEnd log, ArchivedHistory archived, long end) throws IOException {
+        if (end <= log.committedIndex()) {
+            return false;
+        }
+        try {
+            return log.missing() > 0
+                    || archived.entriesAfter(end - 1).stream().anyMatch(entry -> entry.epoch() > log.epoch());
+        } catch (ArchiveDamageException onlyInSnapshot) {
+            return true;
+        }
     }
 }

@@ -7,9 +7,18 @@ import io.consenso.runtime.internal.history.commandlog.LoggedCommand;
 import io.consenso.runtime.internal.history.store.Moment;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 
-/** A command as text and as JSON. */
-public record LogLine(GroupLog log, LoggedCommand command) {
+/**
+ * A command as text and as JSON.
+ *
+ * @param sameAs the entry of an earlier command with the same bytes; see {@link Repetitions}
+ */
+public record LogLine(GroupLog log, LoggedCommand command, OptionalLong sameAs) {
+    public LogLine(GroupLog log, LoggedCommand command) {
+        this(log, command, OptionalLong.empty());
+    }
+
     /** Returns whether the command contains this text, as it is stored or as it is shown. */
     public boolean contains(String text) {
         return command.payload().toUtf8().contains(text) || content().contains(text);
@@ -17,7 +26,8 @@ public record LogLine(GroupLog log, LoggedCommand command) {
 
     public String text(boolean namesGroup) {
         return (namesGroup ? log.group() + "  " : "") + command.index() + "  " + Moment.format(command.timeMillis())
-                + "  " + (isCommitted() ? "" : "(unconfirmed) ") + content();
+                + "  " + (isCommitted() ? "" : "(unconfirmed) ") + content()
+                + (sameAs.isPresent() ? "  same as entry " + sameAs.getAsLong() : "");
     }
 
     private boolean isCommitted() {
@@ -55,6 +65,7 @@ public record LogLine(GroupLog log, LoggedCommand command) {
             row.put("decision", decision);
         });
         command.rejection().ifPresent(reason -> row.put("rejection", reason));
+        sameAs.ifPresent(entry -> row.put("sameAs", entry));
         return row;
     }
 }
