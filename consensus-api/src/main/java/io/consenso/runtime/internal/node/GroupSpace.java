@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.node;
 
+import io.consenso.internal.disk.BudgetedDisk;
 import io.consenso.internal.disk.SpaceState;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Entry;
+import io.consenso.spi.StateDisk;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -46,6 +48,16 @@ public final class GroupSpace {
         SpaceState ofNode = isExempt ? SpaceState.ENOUGH : reserve.state();
         boolean mayMove = wantsOtherVoters && isRefusing && reserve.hasRoomForMoves();
         return ofNode == SpaceState.FULL && mayMove ? SpaceState.LOW : ofNode;
+    }
+
+    /** Returns the {@link #state}, or that of the disk if it is worse. An idle log learns of that only at its next write. */
+    public SpaceState stateWith(StateDisk disk) {
+        SpaceState known = state();
+        return !isExempt
+                        && disk instanceof BudgetedDisk budgeted
+                        && budgeted.state().level() > known.level()
+                ? budgeted.state()
+                : known;
     }
 
     /** Returns whether this replica stores an entry for which {@link EntryCodec#isExpiry} holds. */

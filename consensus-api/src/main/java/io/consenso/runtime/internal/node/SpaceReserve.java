@@ -83,7 +83,7 @@ public final class SpaceReserve {
             state = graceBytes > 0 ? SpaceState.LOW : SpaceState.FULL;
         } else {
             SpaceState known = disk instanceof BudgetedDisk budgeted ? budgeted.state() : SpaceState.ENOUGH;
-            // A wrapper of the storage may have space although its disk has none.
+            // An application can wrap the storage and override hasSpace. Its answer decides about refusals.
             state = known.refusesCommands() ? SpaceState.SCARCE : known;
             moveBytes.set(0);
             graceBytes = GRACE_BYTES;

@@ -60,7 +60,7 @@ final class ReplicaMeasures extends ReplicaFigures {
             case QUERY_MAX_SECONDS ->
                 counts.queries().maxSeconds(parts.loop.context().host().nanoTime());
             case APPLY_READ_WAIT -> parts.features.prefetch.waitShare();
-            case DISK_SPACE_STATE -> parts.loop.context().space().state().level();
+            case DISK_SPACE_STATE -> parts.features.space.reported().level();
             case TIMERS -> (double) parts.features.effects.timers().timers().count();
             case TIMER_FAILURES ->
                 (double) parts.features.effects.timers().failures().count();

@@ -115,9 +115,17 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         if (refusal.isPresent()) {
             return refusal.map(reason -> "commands fail with NoSpace, because " + reason);
         }
-        return disk.state() == SpaceState.RELEASED
-                ? Optional.of("the disk of " + self + " is nearly full, and its reserve is released; delete data now")
+        SpaceState state = reported();
+        String remedy =
+                state == SpaceState.RELEASED ? ", and its reserve is released; delete data now" : "; free some space";
+        return state.isNearlyFull()
+                ? Optional.of("the disk of " + self + " is nearly full" + remedy)
                 : Optional.empty();
+    }
+
+    /** Returns the state of this replica's disk for the operator. Any thread. */
+    public SpaceState reported() {
+        return disk.stateWith(loop.context().storage().stateDisk());
     }
 
     @Override

@@ -54,6 +54,9 @@ public final class SpaceBudget {
     /** The size of a file is a multiple of the journal's blocks. */
     private static final long BLOCK_BYTES = 4096;
 
+    /** A manual compaction may write this much before it is cancelled. */
+    private static final long CANCEL_BYTES = 4 * MIB;
+
     private static final long VALID_NANOS = Duration.ofMillis(100).toNanos();
     private static final long RELEASE_NANOS = Duration.ofHours(1).toNanos();
 
@@ -97,7 +100,7 @@ public final class SpaceBudget {
         /** The start of an automatic compaction of a state. It cannot be stopped in time, so all of it must fit. */
         AUTO_COMPACTION,
 
-        /** An automatic compaction that is running, and the deletions that let keys expire. */
+        /** An automatic compaction that is running. Keys expire only within the same room, so their deletions fit. */
         AUTO_COMPACTION_REST,
 
         /** A manual compaction of a state, which is cancelled when its room ends. */
@@ -113,7 +116,10 @@ public final class SpaceBudget {
     public record States(long storedBytes, long memtableBytes, long compactionBytes) {
         public static final States NONE = new States(0, 0, 0);
 
-        /** An aborted compaction writes up to a thousand more rows, which is much of a small compaction. */
+        /**
+         * Returns what an automatic compaction may write after an abort. That is up to a thousand rows, so a small
+         * compaction needs a larger part of its size: two thirds up to 16 MiB, and otherwise a quarter.
+         */
         public long marginBytes() {
             return Math.max(compactionBytes / 4, Math.min(compactionBytes * 2 / 3, 16 * MIB));
         }
@@ -127,7 +133,8 @@ public final class SpaceBudget {
      * A release of the last hour.
      *
      * @param keptBytes what remains of the reserve
-     * @param allowanceBytes by how much {@link #demandBytes} may grow, and how much commands must leave free meanwhile
+     * @param allowanceBytes by how much {@link #demandBytes} may grow. Commands leave as much free, because the release
+     *     has divided what was free into two halves. It is at least what the commands in progress need
      * @param baseBytes the demand at the request, or when commands last needed no release
      */
     private record Release(long atNanos, long keptBytes, long allowanceBytes, long baseBytes) {}
@@ -206,7 +213,7 @@ public final class SpaceBudget {
             case STATE_FILES -> free - now.claimBytes() - ofSnapshots + released;
             case AUTO_COMPACTION -> free - keptFromCompactions(0) - now.compactionBytes();
             case AUTO_COMPACTION_REST -> free - keptFromCompactions(now.marginBytes());
-            case MANUAL_COMPACTION -> free - keptFromCompactions(Math.min(now.marginBytes(), floorBytes()));
+            case MANUAL_COMPACTION -> free - keptFromCompactions(Math.min(now.marginBytes(), CANCEL_BYTES));
         };
     }
 
@@ -254,7 +261,7 @@ public final class SpaceBudget {
         return logBytes + now.storedBytes() + now.memtableBytes() + now.compactionBytes();
     }
 
-    /** While commands have an allowance, compactions end before commands would be refused. */
+    /** While commands have an allowance, compactions leave them what they need, and up to a file of the journal more. */
     private long keptFromCompactions(long marginBytes) {
         Release last = release;
         long allowance =
@@ -376,10 +383,13 @@ public final class SpaceBudget {
         long reserve = reserveBytes();
         long demand = demandBytes();
         if (requests != null && requests.take()) {
-            // Each request halves what is left, so that commands which add data never get all of it.
+            // Each request halves the rest of the reserve, so that commands which add data never get all of it.
             long kept = Math.max(reserve / 256, Math.min(keptBytes(), free - states.memtableBytes()) / 2);
             release = new Release(System.nanoTime(), kept, Math.max(kept, floorBytes()), demand);
             LOG.warn("{} keeps only {} MiB in reserve; delete data now", name, kept / MIB);
+            if (roomFor(Use.COMMANDS) < 0 || (roomFor(Use.MANUAL_COMPACTION) < 0 && states.storedBytes() > 0)) {
+                LOG.warn("{} may be too full even for deletions; if they do not help, enlarge the volume", name);
+            }
         } else if (last != null && System.nanoTime() - last.atNanos() >= RELEASE_NANOS) {
             release = null;
         } else if (last != null && unclaimed(free) >= reserve) {

@@ -165,6 +165,9 @@ class FilledVolumeTest {
                 }
             }
             node.leaveFree(90);
+            node.await(
+                    "the advice of an idle node",
+                    () -> node.replica().advice().orElse("").contains("nearly full"));
             node.runFor(Duration.ofSeconds(2));
             node.replica().checkpoint().get();
             node.runFor(Duration.ofSeconds(7));

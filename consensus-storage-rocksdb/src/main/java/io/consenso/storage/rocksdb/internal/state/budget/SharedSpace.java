@@ -41,6 +41,8 @@ public final class SharedSpace {
     /** Long enough for the runtime to replace the snapshots. */
     private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
+    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(80).toNanos();
+
     private final SpaceBudget budget;
     private final List<Database> databases = new CopyOnWriteArrayList<>();
 
@@ -50,6 +52,8 @@ public final class SharedSpace {
     // Only the watcher writes these.
     private @Nullable Thread sweeper;
     private long retryAtNanos = System.nanoTime();
+    private long retryNanos = RETRY_NANOS;
+    private long storedAtRetryBytes;
     private volatile Admitted admitted = Admitted.ALL;
 
     /** Which compactions may begin. */
@@ -144,13 +148,17 @@ public final class SharedSpace {
         long room = budget.roomFor(compacting.isEmpty() ? Use.MANUAL_COMPACTION : Use.AUTO_COMPACTION_REST);
         long spare = budget.roomFor(Use.AUTO_COMPACTION);
         long now = System.nanoTime();
-        if (room < 0 || (spare < 0 && admitted == Admitted.ALL)) {
-            retryAtNanos = now + RETRY_NANOS;
+        if (room < 0 && admitted == Admitted.MANUAL) {
+            slowRetries(states.storedBytes());
         }
-        // Without the margin, a compaction that was just aborted would begin again at once.
+        if (room < 0 || (spare < 0 && admitted == Admitted.ALL)) {
+            retryAtNanos = now + (admitted == Admitted.ALL ? RETRY_NANOS : retryNanos);
+        }
+        // Until the retry, compactions need extra room. Otherwise one that was just aborted would begin again at once.
         boolean isEarly = now - retryAtNanos < 0;
         if (spare >= (isEarly ? states.marginBytes() : 0)) {
             admitted = Admitted.ALL;
+            retryNanos = RETRY_NANOS;
         } else {
             admitted = isEarly || !compacting.isEmpty() ? Admitted.NONE : Admitted.MANUAL;
         }
@@ -166,6 +174,15 @@ public final class SharedSpace {
         long pause = room < 0 ? PAUSE_NANOS_MAX / 10 : Math.min(room, untilHeld);
         return Math.max(
                 PAUSE_NANOS_MIN, Math.min(budget.awaitsDeletions() ? PAUSE_NANOS_MAX / 10 : PAUSE_NANOS_MAX, pause));
+    }
+
+    /** An attempt that has run out of room has written in vain, unless it has made the states smaller. */
+    private void slowRetries(long storedBytes) {
+        retryNanos = storedBytes < storedAtRetryBytes ? RETRY_NANOS : Math.min(RETRY_NANOS_MAX, 2 * retryNanos);
+        storedAtRetryBytes = storedBytes;
+        if (retryNanos == 4 * RETRY_NANOS) {
+            LOG.warn("{} has too little room to compact a state; delete more rows, or enlarge the volume", budget);
+        }
     }
 
     /** Adds the databases that run an automatic compaction to the list. */

@@ -24,10 +24,14 @@ import org.rocksdb.SstFileMetaData;
 /**
  * Frees the space of deleted rows. Tombstones are small, so RocksDB would not compact them until many more rows are
  * written. A sweep also replaces an automatic compaction that stays held. A step covers the keys of one file of the last
- * level, so it needs little space. One thread at a time.
+ * level, so it needs little space, except
+ * that the first one also takes level 0 if the keys are random. One thread at a time.
  */
 final class DeletionSweep {
-    /** Unless it is urgent, a sweep must remove one of this many entries, which limits its cost for each deletion. */
+    /**
+     * A sweep must remove one of this many entries, which limits its cost for each deletion. After a release of the reserve,
+     * it is <i>urgent</i>, and any deletion is enough.
+     */
     private static final int ENTRIES_PER_DELETION = 16;
 
     private final RocksDB db;

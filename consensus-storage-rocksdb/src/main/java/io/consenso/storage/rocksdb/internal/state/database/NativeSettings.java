@@ -218,7 +218,7 @@ final class NativeSettings implements AutoCloseable {
                 // The files of level 0 are small, and each compaction of them rewrites the whole level below.
                 .setMaxBytesForLevelBase(8 * fileBytes)
                 .setLevel0FileNumCompactionTrigger(12)
-                // A hold leaves many files in level 0. Writes then slow down, but should not stop.
+                // Held compactions leave many files in level 0. Afterwards, writes slow down, but should not stop.
                 .setLevel0StopWritesTrigger(100)
                 .setTargetFileSizeBase(fileBytes)
                 .setMaxCompactionBytes(compactionBytesMax())
