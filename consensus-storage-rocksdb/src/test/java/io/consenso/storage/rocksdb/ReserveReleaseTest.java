@@ -101,6 +101,17 @@ final class ReserveReleaseTest {
     }
 
     @Test
+    void aRequestBeforeTheStatesOpenIsEnoughToo() throws IOException {
+        request();
+        assertThat(stateWith(600)).isEqualTo(SCARCE);
+
+        setStates(400, 480);
+        budget.onStateOpened();
+
+        assertThat(stateWith(600)).isEqualTo(RELEASED);
+    }
+
+    @Test
     void commandsThatAddDataGetOnlyTheAllowance() throws IOException {
         setStates(400, 480);
         request();

@@ -304,6 +304,14 @@ public final class SpaceBudget {
         states = measured;
     }
 
+    /** Reports that the last {@link #setStates} includes a state that has just opened. Its rows do not count as growth. */
+    public synchronized void onStateOpened() {
+        Release last = release;
+        if (last != null) {
+            release = new Release(last.atNanos(), last.keptBytes(), last.allowanceBytes(), demandBytes());
+        }
+    }
+
     /** Records the size of the logs, and of the largest snapshot that is a stream. */
     public void setLogBytes(long bytes) {
         logBytes = bytes;

@@ -83,7 +83,7 @@ class FilledVolumeTest {
 
     /**
      * @param nominalMebibytes the size of the volume while the state opens, which decides the sizes of its files
-     * @param patience for how long commands are refused before the release
+     * @param refusedFor how long commands are refused before the release
      * @param delay between the release and the first deletion
      */
     private record Plan(
@@ -91,7 +91,7 @@ class FilledVolumeTest {
             long mebibytes,
             Albums.Shape shape,
             boolean migrates,
-            Duration patience,
+            Duration refusedFor,
             boolean takesSnapshot,
             Duration delay) {
         static Plan draw(SplittableRandom random) {
@@ -116,7 +116,7 @@ class FilledVolumeTest {
             node.start(1);
             node.resize(plan.mebibytes());
             long albums = 0;
-            while (node.trySend(albums + 1, plan.patience())) {
+            while (node.trySend(albums + 1, plan.refusedFor())) {
                 albums++;
                 if (plan.migrates() && albums == plan.mebibytes() * 2 / 5) {
                     node.start(2);

@@ -89,8 +89,8 @@ final class SmallVolumeNode implements AutoCloseable {
     }
 
     /** Returns false if the node has no space for the command for so long. */
-    boolean trySend(long command, Duration patience) throws Exception {
-        return holdsWithin(patience, () -> {
+    boolean trySend(long command, Duration timeout) throws Exception {
+        return holdsWithin(timeout, () -> {
             CompletableFuture<Long> reply = replica.typed(Albums.SCHEMA).propose(command);
             // A command that was accepted just before the refusals began waits for space.
             while (!reply.isDone() && !replica.advice().orElse("").contains("NoSpace")) {
@@ -125,12 +125,12 @@ final class SmallVolumeNode implements AutoCloseable {
         holdsWithin(time, () -> false);
     }
 
-    private boolean holdsWithin(Duration patience, Callable<Boolean> condition) throws Exception {
+    private boolean holdsWithin(Duration timeout, Callable<Boolean> condition) throws Exception {
         for (long began = System.nanoTime(); ; Thread.sleep(50)) {
             assertThat(replica.status().fault()).isEmpty();
             if (condition.call()) {
                 return true;
-            } else if (System.nanoTime() - began >= patience.toNanos()) {
+            } else if (System.nanoTime() - began >= timeout.toNanos()) {
                 return false;
             }
         }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,7 @@ public final class SharedSpace {
 
     private final SpaceBudget budget;
     private final List<Database> databases = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean hasNewDatabase = new AtomicBoolean();
 
     /** Guarded by this. */
     private @Nullable Thread watcher;
@@ -81,7 +83,11 @@ public final class SharedSpace {
         boolean sweep();
     }
 
-    /** @param compactions the sizes of the compactions that may come next */
+    /**
+     * What one database takes; see {@link States}.
+     *
+     * @param compactions the sizes of the compactions that may come next
+     */
     public record Usage(long storedBytes, long memtableBytes, List<Long> compactions, boolean runsAutoCompaction) {
         public static final Usage NONE = new Usage(0, 0, List.of(), false);
     }
@@ -101,6 +107,7 @@ public final class SharedSpace {
 
     public synchronized void add(Database database) {
         databases.add(database);
+        hasNewDatabase.set(true);
         if (watcher == null) {
             watcher = start("consenso-state-space", this::watch);
         }
@@ -143,8 +150,12 @@ public final class SharedSpace {
     /** Returns the pause before the next look, in nanoseconds. */
     private long look() throws InterruptedException {
         List<Database> compacting = new ArrayList<>();
+        boolean hasOpened = hasNewDatabase.getAndSet(false);
         States states = measure(compacting);
         budget.setStates(states);
+        if (hasOpened) {
+            budget.onStateOpened();
+        }
         long room = budget.roomFor(compacting.isEmpty() ? Use.MANUAL_COMPACTION : Use.AUTO_COMPACTION_REST);
         long spare = budget.roomFor(Use.AUTO_COMPACTION);
         long now = System.nanoTime();

@@ -95,7 +95,7 @@ final class DatabaseSpace implements SharedSpace.Database {
 
     @Override
     public Usage measure() {
-        return call(this::measureFamilies, Usage.NONE);
+        return call(this::measureFamilies, files);
     }
 
     private Usage measureFamilies(List<ColumnFamilyHandle> handles) throws RocksDBException {
