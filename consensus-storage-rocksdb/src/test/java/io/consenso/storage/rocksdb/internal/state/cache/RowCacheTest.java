@@ -205,6 +205,7 @@ class RowCacheTest {
     }
 
     /** Returns the distance from the end of the stack. */
+    @SuppressWarnings("InfiniteRecursion") // the overflow is the point
     private int readAtEveryDepth(int first) {
         int distance = 0;
         try {
