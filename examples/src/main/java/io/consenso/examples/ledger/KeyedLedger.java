@@ -63,7 +63,19 @@ public final class KeyedLedger extends RocksStateMachine<KeyedLedger.Change, Loo
 
     @Override
     protected void prefetch(Change change, TablePrefetcher rows) {
-        rules.prefetch(change instanceof Keyed keyed ? keyed.request() : (Request) change, rows);
+        if (change instanceof Keyed keyed) {
+            prefetch(keyed.request(), rows);
+        } else if (change instanceof Ledger.Open open) {
+            rows.get(Ledger.ACCOUNTS, open.account());
+        } else if (change instanceof Ledger.Transfer transfer) {
+            rows.get(Ledger.ACCOUNTS, transfer.from());
+            rows.get(Ledger.ACCOUNTS, transfer.to());
+        } else if (change instanceof Ledger.Standing order) {
+            rows.timer(order.name());
+            prefetch(order.transfer(), rows);
+        } else {
+            rows.timer(((Ledger.Cancel) change).name());
+        }
     }
 
     @Override

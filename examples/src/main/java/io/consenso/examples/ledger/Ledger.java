@@ -10,7 +10,6 @@ import io.consenso.ConsensusException.Rejected;
 import io.consenso.Schema;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
-import io.consenso.storage.rocksdb.state.TablePrefetcher;
 import io.consenso.storage.rocksdb.state.TableReader;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
@@ -60,21 +59,6 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
     @Override
     protected Answer apply(Request request, Tables tables, CommandContext<Request, Booking> context) {
         return run(request, tables, context);
-    }
-
-    @Override
-    protected void prefetch(Request request, TablePrefetcher rows) {
-        if (request instanceof Open open) {
-            rows.get(ACCOUNTS, open.account());
-        } else if (request instanceof Transfer transfer) {
-            rows.get(ACCOUNTS, transfer.from());
-            rows.get(ACCOUNTS, transfer.to());
-        } else if (request instanceof Standing order) {
-            rows.timer(order.name());
-            prefetch(order.transfer(), rows);
-        } else {
-            rows.timer(((Cancel) request).name());
-        }
     }
 
     Answer run(Request request, Tables tables, CommandContext<? super Request, Booking> context) {

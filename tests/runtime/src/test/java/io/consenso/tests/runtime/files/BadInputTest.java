@@ -80,7 +80,9 @@ class BadInputTest extends ClusterTest<BadInputTest.Inventory> {
 
         @Override
         protected String answer(String key, TableView view) {
-            return view.get(ROWS, parse(key)).orElse("none");
+            return key.equals("count")
+                    ? "" + view.scan(ROWS.all()).toList().size()
+                    : view.get(ROWS, parse(key)).orElse("none");
         }
     }
 
@@ -187,7 +189,8 @@ class BadInputTest extends ClusterTest<BadInputTest.Inventory> {
             }
         }
 
-        assertThatThrownBy(() -> cluster.await(ask(follower, "last"), SOON))
+        // A scan, because the row cache would answer a read of the row.
+        assertThatThrownBy(() -> cluster.await(ask(follower, "count"), SOON))
                 .isInstanceOf(ConsensusException.Halted.class)
                 .hasMessageContaining("checksum");
         run(100);
