@@ -386,7 +386,7 @@ public final class SurvivingReplica {
                 .filter(peer -> !peer.equals(node.self()))
                 .forEach(peer -> continuation.addLost(peer.value()));
         if (isTakeOver) {
-            // Raft stores no commit index, but the seals in its log show one.
+            // Raft stores no commit index, but entries with a digest name an earlier entry that the leader had applied.
             long committed = Math.max(
                     report.committedIndex(), new StoredHistory(node.resources().storage(), group).committedIndex());
             continuation.setUncertainEntries(Math.max(0, report.last().index() - committed));

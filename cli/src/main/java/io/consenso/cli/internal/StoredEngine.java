@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 
 /** Finds the engine that has written a group, with the options that all its members must share. They are stored as text. */
 public final class StoredEngine {
+    /** Matches what {@link EngineFactory#settings} of the two engines returns. */
     private static final Pattern SETTINGS =
             Pattern.compile("(?:raft|paxos, quorums of (?<election>\\d+) for elections and (?<write>\\d+) for writes,"
                     + " at most (?<slots>\\d+) slots ahead)"
@@ -29,7 +30,7 @@ public final class StoredEngine {
         return of(stored.settings(), stored.foundingVoters());
     }
 
-    /** A replica that has never been a member has no settings, and every engine refuses it in the same way. */
+    /** A replica that has never been a member has no settings. SurvivingReplica then refuses it, whatever the engine. */
     static EngineFactory<?> of(String settings, int foundingVoters) {
         Matcher found = SETTINGS.matcher(settings);
         if (settings.isEmpty()) {

@@ -115,13 +115,16 @@ public final class TakeOverPlan {
         LogPoint end = own.end();
         List<GroupIdentity> newer = new LiveHistories(archive).outlasting(plan.group(), identity);
         String remedy = ". Use 'consenso restore --take-over', which loses less. To give that up, leave out --archive";
-        if (!newer.isEmpty()) {
+        if (!newer.isEmpty() && end.index() > 0) {
             return RecoveryPlan.refused(
                     plan.group(),
                     "the archive has the newer histories " + newer + ", but the most recent copy is of " + identity
                             + remedy + "; their members then do not stop by themselves");
         } else if (end.index() == 0) {
-            return RecoveryPlan.refused(plan.group(), "the archive has nothing of it. Correct or leave out --archive");
+            return RecoveryPlan.refused(
+                    plan.group(),
+                    "the archive has nothing of it" + (newer.isEmpty() ? "" : ", but has the histories " + newer)
+                            + ". Correct or leave out --archive");
         } else if (end.index() > chosen.log().index()) {
             return RecoveryPlan.refused(
                     plan.group(),

@@ -9,6 +9,6 @@ public interface BudgetedDisk extends StateDisk {
     /** Returns the state that the storage has measured last. It is never {@link SpaceState#FULL}. */
     SpaceState state();
 
-    /** Reports that a replica has no room for the data that its group sends. The disk may then free some. Never waits. */
-    default void needRoom() {}
+    /** Reports that a replica has no room for the data that its leader sends. The disk may then free some. Never waits. */
+    default void needRoom(String group) {}
 }

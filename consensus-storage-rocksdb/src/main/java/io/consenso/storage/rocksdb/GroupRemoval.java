@@ -61,6 +61,9 @@ public final class GroupRemoval {
             throws IOException {
         try {
             Path aside = copyAside(directory, prefix, groups, progress);
+            if (prefix.equals(OutdatedCopies.PREFIX)) {
+                OutdatedCopies.label(aside, groups);
+            }
             progress.accept("removing " + groups);
             Identity identity = ClosedDirectory.identity(directory);
             RocksOptions options =

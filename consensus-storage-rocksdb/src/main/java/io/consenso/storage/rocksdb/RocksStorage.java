@@ -29,6 +29,7 @@ import io.consenso.storage.rocksdb.internal.log.opening.StorageOpener;
 import io.consenso.storage.rocksdb.internal.log.table.Checkpoint;
 import io.consenso.storage.rocksdb.internal.log.table.LogTable;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
+import io.consenso.storage.rocksdb.internal.space.OutdatedCopies;
 import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import io.consenso.storage.rocksdb.internal.space.StateVolume;
 import io.consenso.storage.rocksdb.internal.space.Volume;
@@ -99,7 +100,8 @@ public final class RocksStorage implements Storage {
         if (Files.notExists(directory.resolve("STORAGE"))) {
             budget.requireVolume(directory);
         }
-        stateDisk = new StateVolume(budget, options.damageCheckInterval());
+        var outdated = new OutdatedCopies(directory);
+        stateDisk = new StateVolume(budget, outdated, options.damageCheckInterval());
         StorageOpener opener = new StorageOpener(directory, self, options);
         StorageOpener.Opened opened = opener.open(resources, RocksStorage::create);
         if (!start.acceptsDamage()) {
@@ -127,9 +129,9 @@ public final class RocksStorage implements Storage {
         groups.load();
         advisor = new CompactionAdvisor(budget, pool, journal, groups.all());
         resources.add(StateBudget.register(directory, options, budget));
-        budget.watch(directory);
+        budget.acceptReleases(directory);
         reclaimer = resources.add(
-                new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
+                new Reclaimer(budget, outdated, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
         reclaimer.start();
         erasure = new LogErasure(directory, pool, writer, opened.database(), reclaimer);
         damageCheck = resources.add(new DamageCheck(

@@ -40,7 +40,7 @@ final class ReserveReleaseTest {
 
     @BeforeEach
     void acceptReleases() {
-        budget.watch(directory);
+        budget.acceptReleases(directory);
     }
 
     private SpaceState stateWith(long freeMebibytes) {

@@ -19,6 +19,7 @@ import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
+import io.consenso.storage.rocksdb.internal.space.OutdatedCopies;
 import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import io.consenso.storage.rocksdb.internal.space.StateVolume;
 import io.consenso.storage.rocksdb.internal.space.Volume;
@@ -166,7 +167,7 @@ final class SpaceBudgetTest {
     void aFetchMayUseTheRoomForCompactions() {
         SpaceBudget budget = new SpaceBudget(
                 "a", new Volume(() -> 800 * MIB, () -> 350 * MIB), RocksStorage.spaceLimits(RocksOptions.defaults()));
-        var disk = new StateVolume(budget, Duration.ZERO);
+        var disk = new StateVolume(budget, new OutdatedCopies(root), Duration.ZERO);
         long available = disk.availableBytes();
 
         budget.setStates(new SpaceBudget.States(300 * MIB, 40 * MIB, 128 * MIB));
@@ -180,15 +181,19 @@ final class SpaceBudgetTest {
         try (RocksStorage storage = open(VOLUME, OPTIONS)) {
             Path outdated = Files.createDirectories(root.resolve("outdated-1/log"));
             Path damaged = Files.createDirectories(root.resolve("damaged-1/log"));
+            Path packed = Files.createFile(root.resolve("outdated-1.tar.gz"));
+            OutdatedCopies.label(outdated.getParent(), List.of("g"));
             usedByOthers.set(VOLUME);
+            ((BudgetedDisk) storage.stateDisk()).needRoom("other");
             storage.reclaim();
             assertThat(outdated).exists();
 
-            ((BudgetedDisk) storage.stateDisk()).needRoom();
+            ((BudgetedDisk) storage.stateDisk()).needRoom("g");
             storage.reclaim();
 
             assertThat(outdated.getParent()).doesNotExist();
             assertThat(damaged).exists();
+            assertThat(packed).exists();
         }
     }
 

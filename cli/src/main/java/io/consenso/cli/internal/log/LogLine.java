@@ -7,16 +7,16 @@ import io.consenso.runtime.internal.history.commandlog.LoggedCommand;
 import io.consenso.runtime.internal.history.store.Moment;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * A command as text and as JSON.
  *
- * @param sameAs the entry of an earlier command with the same bytes; see {@link Repetitions}
+ * @param sameAs an earlier command with the same bytes; see {@link Repetitions}
  */
-public record LogLine(GroupLog log, LoggedCommand command, OptionalLong sameAs) {
+public record LogLine(GroupLog log, LoggedCommand command, Optional<Repetitions.Earlier> sameAs) {
     public LogLine(GroupLog log, LoggedCommand command) {
-        this(log, command, OptionalLong.empty());
+        this(log, command, Optional.empty());
     }
 
     /** Returns whether the command contains this text, as it is stored or as it is shown. */
@@ -27,7 +27,9 @@ public record LogLine(GroupLog log, LoggedCommand command, OptionalLong sameAs) 
     public String text(boolean namesGroup) {
         return (namesGroup ? log.group() + "  " : "") + command.index() + "  " + Moment.format(command.timeMillis())
                 + "  " + (isCommitted() ? "" : "(unconfirmed) ") + content()
-                + (sameAs.isPresent() ? "  same as entry " + sameAs.getAsLong() : "");
+                + sameAs.map(earlier ->
+                                "  same as entry " + earlier.index() + " of " + Moment.format(earlier.timeMillis()))
+                        .orElse("");
     }
 
     private boolean isCommitted() {
@@ -65,7 +67,10 @@ public record LogLine(GroupLog log, LoggedCommand command, OptionalLong sameAs) 
             row.put("decision", decision);
         });
         command.rejection().ifPresent(reason -> row.put("rejection", reason));
-        sameAs.ifPresent(entry -> row.put("sameAs", entry));
+        sameAs.ifPresent(earlier -> {
+            row.put("sameAs", earlier.index());
+            row.put("sameAsTime", Moment.format(earlier.timeMillis()));
+        });
         return row;
     }
 }

@@ -180,6 +180,7 @@ public final class HistoryFence extends LoopTask {
                 loop.frames().sendToAnyStorage(peer, Envelope.Kind.CONFIG_MISMATCH, notice);
             }
         }
-        throw new IllegalStateException(StartChecks.endedHistory(loop.context().self(), takeOver));
+        throw new IllegalStateException(StartChecks.endedHistory(
+                loop.context().self(), log.stored().group().orElse(GroupConfig.getDefaultInstance()), takeOver));
     }
 }

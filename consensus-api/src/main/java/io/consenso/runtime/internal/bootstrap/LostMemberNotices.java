@@ -95,7 +95,7 @@ public final class LostMemberNotices extends LoopTask {
                 .filter(peer -> !now.containsKey(peer))
                 .toList()
                 .forEach(peer -> Objects.requireNonNull(lost.remove(peer)).run());
-        // An address that the node has already is more recent.
+        // If the node knows an address already, the peer may have moved there since the take-over.
         now.forEach((peer, address) -> lost.computeIfAbsent(
                 peer, added -> addresses.offer(addresses.knows(peer) ? Map.of() : Map.of(peer, address), Set.of())));
     }

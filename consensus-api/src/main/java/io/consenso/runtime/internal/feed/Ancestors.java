@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Knows the earlier histories from whose backups or stand-bys a group stems, and how much of their feeds it shares. A
  * take-over shares only the entries that the stand-by knew to be committed, because the former history may have replaced the
- * others. A recovery from a lost majority does not record these, and so adds no ancestor. Thread-safe.
+ * others. A recovery from a lost majority does not record how many those are, and so adds no ancestor. Thread-safe.
  */
 final class Ancestors {
     private final KnownIdentity identity;
@@ -54,7 +54,7 @@ final class Ancestors {
         return all;
     }
 
-    /** The group shares no more with the earlier ancestors than with this one. */
+    /** If this ancestor ends before an earlier one does, the group lacks the rest of that one too. */
     private static void add(EventPosition end, List<EventPosition> earlier) {
         GroupIdentity history = end.history().orElseThrow();
         if (earlier.stream().allMatch(other -> other.history().orElseThrow().differsFrom(history))) {

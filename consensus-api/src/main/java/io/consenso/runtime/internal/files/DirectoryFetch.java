@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.files;
 
-import io.consenso.internal.disk.BudgetedDisk;
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
+import io.consenso.spi.StorageFullException;
 import java.io.BufferedInputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -204,11 +204,8 @@ public final class DirectoryFetch implements Writing {
     private void requireSpace(long bytes) throws IOException {
         long available = files.disk().availableBytesForFetch();
         if (bytes > 0 && bytes > available) {
-            if (files.disk() instanceof BudgetedDisk budgeted) {
-                budgeted.needRoom();
-            }
-            throw new IOException("not enough disk space for the snapshot in " + directory + ": it needs " + bytes
-                    + " more bytes, and " + Math.max(0, available) + " are available");
+            throw new StorageFullException("not enough disk space for the snapshot in " + directory + ": it needs "
+                    + bytes + " more bytes, and " + Math.max(0, available) + " are available");
         }
     }
 

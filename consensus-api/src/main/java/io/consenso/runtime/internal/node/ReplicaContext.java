@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.node;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.Version;
+import io.consenso.internal.disk.BudgetedDisk;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
@@ -155,5 +156,12 @@ public final class ReplicaContext {
     /** Returns the deadline of a request that begins at this time. */
     public long deadline(long nowNanos) {
         return nowNanos + options.requestTimeout().toNanos();
+    }
+
+    /** Tells the disk that the data which this replica receives does not fit. Any thread. */
+    public void needRoom() {
+        if (storage().stateDisk() instanceof BudgetedDisk budgeted) {
+            budgeted.needRoom(group());
+        }
     }
 }

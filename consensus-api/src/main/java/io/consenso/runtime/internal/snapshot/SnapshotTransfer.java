@@ -26,6 +26,7 @@ import io.consenso.spi.Frame;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
+import io.consenso.spi.StorageFullException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,6 +48,7 @@ public final class SnapshotTransfer {
 
     private final String name;
     private final HealthProblems problems;
+    private final Runnable needRoom;
     private final MemberKind kind;
     private final IntactSnapshots store;
     private final Host host;
@@ -92,6 +94,7 @@ public final class SnapshotTransfer {
         ReplicaContext context = loop.context();
         name = context.name();
         problems = context.problems();
+        needRoom = context::needRoom;
         kind = loop.setup().kind();
         this.store = store;
         host = context.host();
@@ -361,6 +364,9 @@ public final class SnapshotTransfer {
     }
 
     private void failed(String step, IOException cause) {
+        if (cause instanceof StorageFullException) {
+            needRoom.run();
+        }
         String text = step + " failed; retrying (" + cause + "). If this lasts, enlarge or replace the disk";
         if (problems.report(HealthProblems.Kind.FETCH_FAILS, text)) {
             LOG.warn("{}: {}", name, text, cause);

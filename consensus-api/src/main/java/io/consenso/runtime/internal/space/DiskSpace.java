@@ -7,7 +7,6 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
-import io.consenso.internal.disk.BudgetedDisk;
 import io.consenso.internal.disk.SpaceState;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
@@ -166,10 +165,9 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
                         .filter(leader -> has(leader, PeerFlag.REFUSING))
                         .isPresent());
         refusal = refusal(progress, low);
-        if (isLow(self)
-                && progress.leader().isPresent()
-                && loop.context().storage().stateDisk() instanceof BudgetedDisk budgeted) {
-            budgeted.needRoom();
+        if (isLow(self) && !isLeader && progress.leader().isPresent()) {
+            // The leader has the data, so an outdated copy on this disk is not the last one.
+            loop.context().needRoom();
         }
         needsSuccessor = low.contains(self) && usable.size() >= quorum;
     }

@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.SupportedVersion;
 import io.consenso.runtime.proto.Continuation;
+import io.consenso.runtime.proto.GroupConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,14 +26,20 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
     }
 
     /** Returns why a replica does not serve after a take-over, and what the operator can do. */
-    public static String endedHistory(PeerId self, Continuation takeOver) {
+    public static String endedHistory(PeerId self, GroupConfig own, Continuation takeOver) {
         long last = takeOver.getLastIndex();
         String overlap =
                 takeOver.getUncertainEntries() == 0 ? "" : ", of which it usually has those up to entry " + last;
+        long historyId = own.getContinuationsList().stream()
+                .map(Continuation::getStorageId)
+                .reduce(0L, (earlier, later) -> later);
+        // The entries refer to the history that was continued, which is the first of those that have ended.
+        String start = takeOver.getEndedHistoriesList().indexOf(historyId) == 0
+                ? " --since " + (last - takeOver.getUncertainEntries() + 1) + overlap
+                : ", and compare all of them, because the group continues another history";
         return "a take-over has ended the history of " + self + ": the group was "
                 + ForeignText.line(GroupSetup.describe(takeOver)) + ". This replica keeps its data, but serves no more."
-                + " To list the commands that the group may lack, run consenso log --data DIR --since "
-                + (last - takeOver.getUncertainEntries() + 1) + overlap
+                + " To list the commands that the group may lack, run consenso log --data DIR" + start
                 + ". Before you send one again, look it up in the group, because idempotency keys expire, by default after a day"
                 + ". To make it a stand-by, move the data aside with consenso remove-group";
     }
@@ -43,8 +50,10 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
      */
     public void requireSettings() {
         if (state.endedBy().isPresent()) {
-            throw new IllegalArgumentException(
-                    endedHistory(context.self(), state.endedBy().orElseThrow()));
+            throw new IllegalArgumentException(endedHistory(
+                    context.self(),
+                    state.group().orElse(GroupConfig.getDefaultInstance()),
+                    state.endedBy().orElseThrow()));
         } else if (state.rival().isPresent()) {
             throw new IllegalArgumentException(
                     secondGroup(context.self(), state.rival().orElseThrow()));

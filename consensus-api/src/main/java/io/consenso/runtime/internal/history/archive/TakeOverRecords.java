@@ -20,8 +20,9 @@ import java.util.Optional;
 /**
  * Writes and reads the records of take-overs in the archive. A take-over begins a new history of the group and ends the
  * former ones, whose members may still be running. If this replica's history began with a take-over, this class marks the
- * former histories as ended, at each check, because an operator may have removed them from the archive. It also checks whether another take-over has ended this replica's history, and passes the
- * result to the {@link HistoryFence}. Loop lane only, unless a method says otherwise.
+ * former histories as ended. It does so at each check, because an operator may have removed them from the archive. It
+ * also checks whether another take-over has ended this replica's history, and passes the result to the {@link
+ * HistoryFence}. Loop lane only, unless a method says otherwise.
  *
  * <p>A store such as S3 bills each request, so a member checks only as often as necessary. It checks at its start, and
  * then once per {@link HistoryFence#INTERVAL} while it commits entries. Without new entries, a leader or a member that

@@ -49,16 +49,24 @@ public final class LiveHistories {
         return live;
     }
 
-    /** Returns the others that no take-over has ended, and that were written after this one, or beside it at its end. */
+    /**
+     * Returns the others that may have newer data, unless a take-over has ended them. They were written after this one had
+     * begun, and up to its last minutes or later.
+     */
     public List<GroupIdentity> outlasting(String group, GroupIdentity own) throws IOException {
         ArchivedHistory history = archive.history(group, own);
         long lastMillis = history.lastActivity().timeMillis();
-        long since = Math.max(Math.min(beganMillis(history), lastMillis), lastMillis - SILENCE_MILLIS_MAX);
+        long beganMillis = Math.min(beganMillis(history), lastMillis);
         List<GroupIdentity> found = new ArrayList<>();
         for (ArchivedHistory other : archive.histories(group)) {
-            if (!other.identity().equals(own)
-                    && other.endedBy().isEmpty()
-                    && other.lastActivity().timeMillis() > since) {
+            if (other.identity().equals(own) || other.endedBy().isPresent()) {
+                continue;
+            }
+            long millis = other.lastActivity().timeMillis();
+            // An earlier history that ends in the future had a wrong clock, which may be why it was replaced.
+            boolean hadWrongClock = beganMillis(other) < beganMillis
+                    && millis > Moment.nowMillis() + HistoryChoice.CLOCK_ERROR_MILLIS_MAX;
+            if (millis > Math.max(beganMillis, lastMillis - SILENCE_MILLIS_MAX) && !hadWrongClock) {
                 found.add(other.identity());
             }
         }

@@ -12,7 +12,6 @@ import io.consenso.storage.rocksdb.internal.file.Refusals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -71,7 +70,6 @@ public final class SpaceBudget {
     private volatile @Nullable Release release;
     private volatile SpaceState state = SpaceState.ENOUGH;
     private volatile long measuredAtNanos = System.nanoTime() - VALID_NANOS;
-    private volatile @Nullable OutdatedCopies outdated;
     private @Nullable ReleaseRequests requests;
 
     /** What takes space. */
@@ -253,7 +251,8 @@ public final class SpaceBudget {
     }
 
     /**
-     * Returns what the logs and states take, with the compactions that they need. A new row counts twice, so that commands
+     * Returns what the logs and states take, with the compactions that they need. A new row also enlarges the next
+     * compaction, so it counts twice, and commands
      * which add data cannot take the room for the sweep. No flush or compaction raises the result.
      */
     private long demandBytes() {
@@ -293,8 +292,7 @@ public final class SpaceBudget {
         long free = volume.freeBytes().getAsLong();
         long kept = Math.min(free - roomFor(Use.SNAPSHOT), length);
         if (free - missing < kept) {
-            needRoom();
-            throw new IOException("not enough disk space for snapshot " + snapshot + ": it needs " + missing
+            throw new StorageFullException("not enough disk space for snapshot " + snapshot + ": it needs " + missing
                     + " more bytes, " + free + " are free, and " + kept + " of them are reserved for the log");
         }
     }
@@ -323,23 +321,9 @@ public final class SpaceBudget {
         measure();
     }
 
-    /** Looks for the requests of an operator in this directory from now on, and for copies that it may give up. */
-    public synchronized void watch(Path directory) {
+    /** Looks for the requests of an operator in this directory from now on. */
+    public synchronized void acceptReleases(Path directory) {
         requests = new ReleaseRequests(name, directory);
-        outdated = new OutdatedCopies(directory);
-    }
-
-    /** Reports that the data of a group does not fit. */
-    void needRoom() {
-        Optional.ofNullable(outdated).ifPresent(OutdatedCopies::needRoom);
-    }
-
-    /** Deletes the {@link OutdatedCopies} if a group needs their room. That can take long. */
-    public void makeRoom() throws IOException {
-        OutdatedCopies copies = outdated;
-        if (copies != null) {
-            copies.deleteIfNeeded();
-        }
     }
 
     /** Returns whether the space has not returned since a recent release, so that any deleted row is worth a compaction. */

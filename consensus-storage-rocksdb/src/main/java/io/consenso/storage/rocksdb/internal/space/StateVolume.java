@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** The volume of a storage, as the states in files use it. */
-public record StateVolume(SpaceBudget budget, Duration checkInterval) implements BudgetedDisk {
+public record StateVolume(SpaceBudget budget, OutdatedCopies outdated, Duration checkInterval) implements BudgetedDisk {
     /** Returns the directory for the state of a group. It is moved and deleted with the group's snapshots. */
     public static Path directoryIn(Path snapshotsOfGroup) {
         return snapshotsOfGroup.resolve("state");
@@ -48,8 +48,8 @@ public record StateVolume(SpaceBudget budget, Duration checkInterval) implements
     }
 
     @Override
-    public void needRoom() {
-        budget.needRoom();
+    public void needRoom(String group) {
+        outdated.needRoom(group);
     }
 
     @Override

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.runtime.internal.core.log.StartChecks;
+import io.consenso.runtime.proto.Continuation;
+import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +76,22 @@ class TakeOverTest extends SitesTest {
         run(10_500);
         assertFirstSiteHasEnded();
         assertThat(texts(n(4))).containsExactly("first");
+    }
+
+    @Test
+    void theAdviceNamesAnEntryOnlyOfTheHistoryThatWasContinued() {
+        var takeOver = Continuation.newBuilder()
+                .setLastIndex(32)
+                .addEndedHistories(7)
+                .addEndedHistories(0)
+                .build();
+        var continued = GroupConfig.newBuilder()
+                .addContinuations(Continuation.newBuilder().setStorageId(7));
+
+        assertThat(StartChecks.endedHistory(n(1), continued.build(), takeOver)).contains("--since 33");
+        assertThat(StartChecks.endedHistory(n(1), GroupConfig.getDefaultInstance(), takeOver))
+                .contains("compare all of them")
+                .doesNotContain("--since");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
 import io.consenso.storage.rocksdb.internal.log.table.LogDatabase;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
+import io.consenso.storage.rocksdb.internal.space.OutdatedCopies;
 import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
 import java.io.Closeable;
@@ -55,6 +56,7 @@ public final class Reclaimer implements Closeable {
     private static final int TABLES_MAX = 16;
 
     private final SpaceBudget budget;
+    private final OutdatedCopies outdated;
     private final SegmentPool pool;
     private final LogDatabase database;
     private final Groups groups;
@@ -93,8 +95,15 @@ public final class Reclaimer implements Closeable {
         void run() throws IOException;
     }
 
-    public Reclaimer(SpaceBudget budget, SegmentPool pool, LogDatabase database, Groups groups, String threadName) {
+    public Reclaimer(
+            SpaceBudget budget,
+            OutdatedCopies outdated,
+            SegmentPool pool,
+            LogDatabase database,
+            Groups groups,
+            String threadName) {
         this.budget = budget;
+        this.outdated = outdated;
         this.pool = pool;
         this.database = database;
         this.groups = groups;
@@ -146,7 +155,7 @@ public final class Reclaimer implements Closeable {
 
     /** Takes the steps that are due. Returns whether space was short. */
     public synchronized boolean runOnce() throws IOException {
-        attempt(budget::makeRoom);
+        attempt(outdated::deleteIfNeeded);
         // In this order, no group that is counted as removed is among the logs.
         long removed = removedBytes.get();
         long logBytes = pool.usedBytes() + database.bytes() + groups.largestSnapshotBytes();
