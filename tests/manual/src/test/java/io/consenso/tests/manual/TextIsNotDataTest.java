@@ -37,7 +37,7 @@ class TextIsNotDataTest {
             # An older release sends only the words.
             ClientFrame 1, GroupStatus 4, HandshakeRules 1, MemberAdvice 1, MemberDetails 1
             # Stored data: the code of a rejection is part of its text, and only the engine's name tags a hard state.
-            ConsensusException 3, StoredHistory 1, SurvivingCopy 1
+            ConsensusException 3, StoredHistory 1
             # The operating system, the JDK, RocksDB and the SDK of S3 give no code.
             AddressProbe 1, BackupState 1, Diagnosis 5, NativeLibrary 1, S3Store 1, TableFormat 1, Tls 3
             # The API of the transport has no exception of its own for unusable keys.
