@@ -72,13 +72,13 @@ class TablesMutantTest {
             ofCache(
                     "cache-misses-put",
                     "A put replaces the cached row.",
-                    "cache.update(cached, row.value,",
-                    "if (row.value == null || cache.get(cached) == null) cache.update(cached, row.value,"),
+                    "cache.update(cached, row.value)",
+                    "if (row.value == null || cache.get(cached) == null) cache.update(cached, row.value)"),
             ofCache(
                     "cache-misses-deletion",
                     "A deletion replaces the cached row.",
-                    "cache.update(cached, row.value,",
-                    "if (row.value != null) cache.update(cached, row.value,"),
+                    "cache.update(cached, row.value)",
+                    "if (row.value != null) cache.update(cached, row.value)"),
             ofCache(
                     "cache-misses-range",
                     "A deleted range takes its rows out of the cache.",

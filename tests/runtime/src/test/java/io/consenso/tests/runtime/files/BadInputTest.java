@@ -80,9 +80,7 @@ class BadInputTest extends ClusterTest<BadInputTest.Inventory> {
 
         @Override
         protected String answer(String key, TableView view) {
-            return key.equals("count")
-                    ? "" + view.scan(ROWS.all()).toList().size()
-                    : view.get(ROWS, parse(key)).orElse("none");
+            return view.get(ROWS, parse(key)).orElse("none");
         }
     }
 
@@ -189,8 +187,7 @@ class BadInputTest extends ClusterTest<BadInputTest.Inventory> {
             }
         }
 
-        // A scan, because the row cache would answer a read of the row.
-        assertThatThrownBy(() -> cluster.await(ask(follower, "count"), SOON))
+        assertThatThrownBy(() -> cluster.await(ask(follower, "last"), SOON))
                 .isInstanceOf(ConsensusException.Halted.class)
                 .hasMessageContaining("checksum");
         run(100);

@@ -89,17 +89,15 @@ public final class CachedRows {
 
     /**
      * Takes rows that are about to be written in one batch. If that write fails, the cache is ahead of RocksDB, so the
-     * caller must repeat it or close the database.
-     *
-     * @param areLikelyRead whether rows that are not cached should be added
+     * caller must repeat it or close the database. A row that is only written takes no room in the cache.
      */
-    public void beforeWrite(ColumnFamilyHandle family, List<Row> rows, boolean areLikelyRead) {
+    public void beforeWrite(ColumnFamilyHandle family, List<Row> rows) {
         long table = tableOf(family);
         long sequence = db.getLatestSequenceNumber() + 1;
         for (Row row : rows) {
             var cached = new RowCache.Key(table, row.key);
             lastWrites.set(stripeOf(cached), sequence);
-            cache.update(cached, row.value, areLikelyRead && row.value != null);
+            cache.update(cached, row.value);
         }
     }
 

@@ -73,13 +73,9 @@ public final class RowCache implements AutoCloseable {
         shardOf(key).offer(key, value, isCurrent);
     }
 
-    /**
-     * Replaces the row of a known key.
-     *
-     * @param mayAdd whether to add an unknown key
-     */
-    void update(Key key, byte @Nullable [] value, boolean mayAdd) {
-        shardOf(key).update(key, value, mayAdd);
+    /** Replaces the row of a known key, and ignores any other key. */
+    void update(Key key, byte @Nullable [] value) {
+        shardOf(key).update(key, value);
     }
 
     /** Returns whether the key is in the {@linkplain #SAMPLING sample}, and its row was lately dropped for lack of room. */

@@ -72,14 +72,13 @@ final class RowCacheShard {
         }
     }
 
-    synchronized void update(RowCache.Key key, byte @Nullable [] value, boolean mayAdd) {
+    synchronized void update(RowCache.Key key, byte @Nullable [] value) {
         int row = find(key);
-        isChanging = true;
         if (row == RowSegments.NONE) {
-            if (mayAdd) {
-                add(key, value, 0);
-            }
-        } else if (rows.tryOverwrite(row, value)) {
+            return;
+        }
+        isChanging = true;
+        if (rows.tryOverwrite(row, value)) {
             // A deleted row is rarely read again, but keeps its size.
             rows.setScore(row, value == null ? 0 : rows.score(row));
         } else {

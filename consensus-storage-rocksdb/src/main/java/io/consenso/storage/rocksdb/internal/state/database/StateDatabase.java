@@ -329,7 +329,7 @@ public final class StateDatabase {
                 }
                 List<Row> part = rows.subList(from, until);
                 try (WriteBatch batch = BatchEncoder.encode(id, part)) {
-                    cached.beforeWrite(handle, part, ColumnFamilies.isTable(family));
+                    cached.beforeWrite(handle, part);
                     families.shared().write(writes, batch, bytes);
                 }
                 ranges.readerOf(handle).onWrite(part);

@@ -69,7 +69,7 @@ class RowCacheTest {
                 byte[] value = new byte[random.nextInt(random.nextInt(100) == 0 ? 12_000 : 200)];
                 random.nextBytes(value);
                 model.put(number, random.nextInt(8) == 0 ? null : value);
-                cache.update(key(number), model.get(number), random.nextBoolean());
+                cache.update(key(number), model.get(number));
                 continue;
             }
             Row row = cache.get(key(number));
@@ -100,8 +100,8 @@ class RowCacheTest {
             read(number);
             read(number);
             read(number);
-            cache.update(key(number), VALUE, true);
-            cache.update(key(-number), VALUE, true);
+            cache.update(key(number), VALUE);
+            cache.update(key(-number), VALUE);
         }
 
         assertThat(hits(0, 2_000)).isEqualTo(2_000);
@@ -134,9 +134,10 @@ class RowCacheTest {
     void aQueueFindsItsRows() {
         long hits = 0;
         for (int number = 0; number < 30_000; number++) {
-            cache.update(key(number + 1_500), VALUE, true);
+            cache.offer(key(number + 1_500), null, () -> true);
+            cache.update(key(number + 1_500), VALUE);
             hits += read(number) ? 1 : 0;
-            cache.update(key(number), null, false);
+            cache.update(key(number), null);
         }
 
         assertThat(hits).isEqualTo(30_000 - 1_500);
@@ -165,12 +166,14 @@ class RowCacheTest {
     }
 
     @Test
-    void writtenRowsStillEnterAFullCache() {
+    void onlyARowThatWasReadEntersTheCache() {
         hits(0, 10_000);
 
-        cache.update(key(-1), VALUE, true);
+        cache.update(key(-1), VALUE);
+        read(-2);
 
-        assertThat(cache.get(key(-1))).isNotNull();
+        assertThat(cache.get(key(-1))).isNull();
+        assertThat(cache.get(key(-2))).isNotNull();
     }
 
     @EnabledOnOs(OS.LINUX)
