@@ -10,7 +10,7 @@ public enum SpaceState {
     /** Commands may soon be refused, so the states free the space of deleted rows. */
     SCARCE(1),
 
-    /** An operator has released a part of the reserve, so that the application can delete data. Migrations wait. */
+    /** An operator has released a part of the reserve, so that the application can delete data. Migrations pause. */
     RELEASED(2),
 
     /** New commands are refused. Those in progress complete. */

@@ -147,7 +147,7 @@ public final class MigrationTurn extends LoopTask {
         if (!entries.mayAppend(EntryKind.MIGRATION)) {
             return;
         }
-        if (!space.allowsMigration()) {
+        if (!space.allowsMigration(nowNanos)) {
             if (stage == Stage.DRAINING) {
                 enter(Stage.COMMANDS);
             }

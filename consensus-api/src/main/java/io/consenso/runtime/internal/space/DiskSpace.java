@@ -18,15 +18,19 @@ import io.consenso.runtime.internal.wire.PeerFlag;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Decides what a replica does while disks are nearly full. Each frame of the engine says whether its sender has space.
  * A leader without space hands over. If too few voters have space, all replicas refuse commands, and queries continue.
- * After a release of the reserve on any member, migrations wait. Loop lane only, unless a method says otherwise.
+ * After a release of the reserve on any member, migrations pause. Loop lane only, unless a method says otherwise.
  */
 public final class DiskSpace extends LoopTask implements EnvelopeFields {
     /** Followers do not hear each other, so a new leader waits this long for the flags of the other voters. */
     private static final long ANSWER_NANOS = Duration.ofMillis(250).toNanos();
+
+    /** After a release, the application has this long to delete rows. Then a migration goes on, because it may free space too. */
+    private static final long MIGRATION_PAUSE_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final LocalRequests requests;
     private final PeerId self;
@@ -40,6 +44,10 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
     private boolean needsSuccessor;
     private long epoch;
     private long epochAtNanos;
+
+    /** Since when this leader knows that it or a follower needs its released reserve. */
+    private OptionalLong releasedAtNanos = OptionalLong.empty();
+
     private volatile Optional<String> refusal = Optional.empty();
 
     public DiskSpace(TaskContext loop, LocalRequests requests) {
@@ -104,9 +112,14 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         return !isRefusing && disk.state() != SpaceState.FULL;
     }
 
-    /** Returns false while this leader or a follower keeps its released space for the deletions of the application. */
-    public boolean allowsMigration() {
-        return disk.state() != SpaceState.RELEASED && !loop.peers().anyReports(PeerFlag.REFUSING);
+    /** Returns false while this leader or a follower keeps newly released space for the deletions of the application. */
+    public boolean allowsMigration(long nowNanos) {
+        return !isAnyReleased() || nowNanos - releasedAtNanos.orElse(nowNanos) >= MIGRATION_PAUSE_NANOS;
+    }
+
+    /** Only for a leader, because the flag means something else when it comes from one. */
+    private boolean isAnyReleased() {
+        return disk.state() == SpaceState.RELEASED || loop.peers().anyReports(PeerFlag.REFUSING);
     }
 
     /** Returns what an operator should know about the disks. Any thread. */
@@ -130,6 +143,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
     @Override
     protected void afterProposals(long nowNanos) {
         update(loop.progress(), nowNanos);
+        noteRelease(nowNanos);
         if (refusal.isPresent() && !admission.isTaken()) {
             // First, because the clients ask again at once.
             admission.set(true);
@@ -138,6 +152,14 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         admission.set(refusal.isPresent());
         proposals.set(isRefusing);
         leaseReads.set(!isEnoughEverywhere());
+    }
+
+    private void noteRelease(long nowNanos) {
+        if (!loop.isLeader() || !isAnyReleased()) {
+            releasedAtNanos = OptionalLong.empty();
+        } else if (releasedAtNanos.isEmpty()) {
+            releasedAtNanos = OptionalLong.of(nowNanos);
+        }
     }
 
     /** Decides whether commands are refused. */

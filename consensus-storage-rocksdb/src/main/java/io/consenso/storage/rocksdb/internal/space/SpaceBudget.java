@@ -252,8 +252,8 @@ public final class SpaceBudget {
 
     /**
      * Returns what the logs and states take, with the compactions that they need. A new row also enlarges the next
-     * compaction, so it counts twice, and commands
-     * which add data cannot take the room for the sweep. No flush or compaction raises the result.
+     * compaction, so it counts twice, and commands which add data cannot take the room for the sweep. No flush or
+     * compaction raises the result.
      */
     private long demandBytes() {
         States now = states;

@@ -45,7 +45,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What holds for the migrations of every kind of state. Converting a row takes a millisecond. */
 abstract class MigrationContract extends ClusterTest<ReplicatedState> {
@@ -155,8 +155,8 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aMigrationLeavesReleasedSpaceToTheCommands(boolean isOnLeader) {
+    @CsvSource({"true, true", "false, true", "true, false", "false, false"})
+    void aMigrationLetsTheCommandsUseReleasedSpaceFirst(boolean isOnLeader, boolean doesSpaceReturn) {
         Set<PeerId> released = new HashSet<>();
         prepare(3, 1);
         cluster.storage((node, storage) -> new ForwardingStorage(storage) {
@@ -185,11 +185,17 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
 
         write(leader, List.of(0L), true);
         awaitReplies();
-        run(20_000);
+        run(90_000);
 
         assertThat(done).isPositive().isEqualTo(rowsDone(leader));
         assertThat(replica(full).advice().orElse("")).contains("its reserve is released");
-        released.clear();
+        if (doesSpaceReturn) {
+            released.clear();
+            run(2_000);
+        } else {
+            run(30_000);
+        }
+        assertThat(rowsDone(leader)).isNotEqualTo(done);
         runUntil(() -> cluster.peers().stream()
                 .allMatch(peer -> replica(peer).migration().isEmpty()));
         assertJobs(2);
