@@ -50,7 +50,7 @@ final class Calls {
     /** How long a query that has begun stays with a silent replica. Covers two questions, because one may be lost. */
     private static final long SILENCE_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
-    /** How long it stays if the process of that replica still exists. Half of its timeout is always left for another one. */
+    /** How long it stays if the process of that replica still exists. */
     private static final long PAUSE_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
     private final Routes routes;
@@ -161,11 +161,10 @@ final class Calls {
 
         /** Returns whether the query must stay with its replica, whatever its target is. */
         boolean mustStay(long nowNanos) {
-            long waitNanos = Math.min(timeoutNanos / 4, hasBegun ? SILENCE_NANOS_MAX : WITHDRAWAL_NANOS_MAX);
+            long limitNanos = mayStillRun() ? PAUSE_NANOS_MAX : hasBegun ? SILENCE_NANOS_MAX : WITHDRAWAL_NANOS_MAX;
             return sentTo.isPresent()
                     && (hasBegun || !isDeclined)
-                    && nowNanos - unconfirmedSinceNanos.orElse(nowNanos)
-                            < (mayStillRun() ? Math.min(timeoutNanos / 2, PAUSE_NANOS_MAX) : waitNanos);
+                    && nowNanos - unconfirmedSinceNanos.orElse(nowNanos) < Math.min(timeoutNanos / 4, limitNanos);
         }
 
         boolean mayStillRun() {

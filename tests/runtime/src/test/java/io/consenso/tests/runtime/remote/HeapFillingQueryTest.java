@@ -130,11 +130,11 @@ class HeapFillingQueryTest extends RemoteTest {
     @Test
     void aQueryLeavesAPausedMemberInTimeForItsDeadline() {
         PeerId leader = startWatched();
-        var slow = remotely(client -> client.query(Bytes.ofLong(12), PATIENT.withTimeout(Duration.ofSeconds(40))));
+        var slow = remotely(client -> client.query(Bytes.ofLong(12), PATIENT.withTimeout(Duration.ofSeconds(20))));
         run(1_000);
-        disconnect(leader);
+        simulation.network().isolate(leader);
 
-        assertMoves(slow, Duration.ofSeconds(39));
+        assertMoves(slow, Duration.ofSeconds(19));
     }
 
     @Test
