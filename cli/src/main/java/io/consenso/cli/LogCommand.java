@@ -226,6 +226,9 @@ final class LogCommand extends ReadingCommand {
             return true;
         }
         print(isJson ? "" : line.text(!line.log().group().equals(group)), isJson ? line.json() : Map.of());
+        if (!isJson) {
+            line.remark().ifPresent(new Notices(line.log().group())::note);
+        }
         return !isOutputClosed();
     }
 

@@ -217,10 +217,12 @@ final class StateInFilesTest {
 
         assertThat(run(0, "log", "--data=" + data, "--since=" + (first + 1))
                         .lines()
-                        .filter(line -> line.contains("payment")))
+                        .filter(line -> line.contains("payment") || line.contains("the same command")))
                 .satisfiesExactly(
                         line -> assertThat(line).endsWith("payment-2"),
-                        line -> assertThat(line).contains("payment-1  same as entry "));
+                        line -> assertThat(line).endsWith("payment-1"),
+                        line -> assertThat(line).startsWith(GROUP + ": ").contains("the same command as entry "));
+        assertThat(run(0, "log", "--data=" + data, "--since=1")).contains("the log begins with entry");
         assertThat(run(1, "log", "--data=" + data, "--since=2")).contains("the log begins with entry", "archive");
     }
 

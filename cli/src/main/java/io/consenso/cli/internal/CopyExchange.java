@@ -82,7 +82,8 @@ public final class CopyExchange {
             } else if (System.nanoTime() - beganNanos > TimeUnit.NANOSECONDS.convert(timeout)) {
                 throw new IllegalStateException(
                         awaited + " have not taken part" + mismatch + ". Nothing has changed here."
-                                + " Run the command on all surviving nodes at the same time, and check the addresses and TLS");
+                                + " Run the same release of the command on all surviving nodes at the same time, and check the"
+                                + " addresses and TLS");
             }
             progress.accept("waiting for the same command on " + awaited + mismatch);
             sendAndWait(own, known);

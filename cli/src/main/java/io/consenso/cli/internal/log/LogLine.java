@@ -26,10 +26,13 @@ public record LogLine(GroupLog log, LoggedCommand command, Optional<Repetitions.
 
     public String text(boolean namesGroup) {
         return (namesGroup ? log.group() + "  " : "") + command.index() + "  " + Moment.format(command.timeMillis())
-                + "  " + (isCommitted() ? "" : "(unconfirmed) ") + content()
-                + sameAs.map(earlier ->
-                                "  same as entry " + earlier.index() + " of " + Moment.format(earlier.timeMillis()))
-                        .orElse("");
+                + "  " + (isCommitted() ? "" : "(unconfirmed) ") + content();
+    }
+
+    /** Returns the remark for a possible retry. It is no part of the text, because scripts take the command from there. */
+    public Optional<String> remark() {
+        return sameAs.map(earlier -> "entry " + command.index() + " has the same command as entry " + earlier.index()
+                + " of " + Moment.format(earlier.timeMillis()));
     }
 
     private boolean isCommitted() {
