@@ -42,6 +42,17 @@ public final class ArchiveTrial {
         return setting.cases();
     }
 
+    /** Runs one history that begins with the gap of a new leader, and returns its cases. */
+    static Map<String, Long> runWithLaggingLeader(Protocol protocol, long seed) throws IOException {
+        var setting = new Setting(seed, new Chronicle(), new SplittableRandom(seed), new TreeMap<>());
+        try (var group = new ArchivingGroup(setting, protocol, new MemoryArchiveStore(), 1)) {
+            group.found();
+            group.electLaggingMember();
+            new ArchiveTrial(setting).runAndCheck(group, new MemoryArchiveStore());
+        }
+        return setting.cases();
+    }
+
     private void runHistories(Protocol protocol) throws IOException {
         var store = new MemoryArchiveStore();
         PastHistory first;
@@ -99,6 +110,7 @@ public final class ArchiveTrial {
         assertThat(missing.findFirst())
                 .as("the first entry that %s lacks; it has %s", past.identity(), ranges)
                 .isEmpty();
+        setting.countIf(!skipped.isEmpty(), "gap of a new leader");
         setting.countIf(ranges.get(0).first().index() > past.firstIndex(), "expired log");
         setting.countIf(
                 ranges.size() > 1 && past.gap().contains(ranges.get(0).last().index() + 1), "gap");
@@ -109,7 +121,10 @@ public final class ArchiveTrial {
         return IntStream.range(1, ranges.size())
                 .mapToObj(i -> new PastHistory.Gap(
                         ranges.get(i - 1).last().index(), ranges.get(i).first().index()))
-                .filter(gap -> past.leaderSnapshots().stream().anyMatch(at -> gap.after() < at && at <= gap.before()))
+                .filter(gap -> past.gapsOfNewLeaders().stream()
+                        .anyMatch(named -> named.after() <= gap.after()
+                                && gap.after() < named.before()
+                                && named.before() <= gap.before()))
                 .toList();
     }
 

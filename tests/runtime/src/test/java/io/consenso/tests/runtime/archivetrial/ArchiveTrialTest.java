@@ -32,9 +32,8 @@ class ArchiveTrialTest extends EngineTest {
     }
 
     @Test
-    void aNewLeaderMayLackTheBacklog() {
-        // With Raft, a member catches up from a snapshot beyond the end of the archive, and leads two seconds later.
-        assertThat(ArchiveTrial.run(protocol, 81_557_266)).containsKey("fail-over");
+    void aNewLeaderMayLackTheBacklog() throws IOException {
+        assertThat(ArchiveTrial.runWithLaggingLeader(protocol, 5)).containsKey("gap of a new leader");
     }
 
     private interface Trial {

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +43,9 @@ final class ArchivingGroup implements AutoCloseable {
 
     /** Far more than all ordinary commands of a run, so only {@link #exceedBacklog} may cause a gap. */
     private static final int BACKLOG_BYTES = 1 << 20;
+
+    /** Without a number, the archive has nothing yet. */
+    private static final Pattern NAMED_GAP = Pattern.compile(" has a gap (?:after entry (\\d+)|until)");
 
     private static final FaultOptions FAULTS = FaultOptions.everything(1)
             .withKinds(Stream.of(
@@ -62,9 +66,9 @@ final class ArchivingGroup implements AutoCloseable {
     private final List<String> acknowledged = new ArrayList<>();
     private final List<Long> migrating = new ArrayList<>();
     private final Set<PeerId> absentInUpgrade = new HashSet<>();
-    private final Map<PeerId, Long> lastEntries = new HashMap<>();
+    private final Map<PeerId, Long> appliedEntries = new HashMap<>();
     private final Map<PeerId, Long> fetchedSnapshots = new HashMap<>();
-    private final Set<Long> leaderSnapshots = new HashSet<>();
+    private final Set<PastHistory.Gap> gapsOfNewLeaders = new HashSet<>();
     private Optional<PeerId> lastLeader = Optional.empty();
     private long firstIndex;
     private boolean isGapReported;
@@ -98,6 +102,8 @@ final class ArchivingGroup implements AutoCloseable {
             cluster.witnesses(cluster.peer(3));
             setting.count("witness");
         }
+        // A leader can end its gap within milliseconds.
+        simulation.afterEachEvent(this::noteGapOfNewLeader);
     }
 
     void found() {
@@ -112,6 +118,33 @@ final class ArchivingGroup implements AutoCloseable {
         firstIndex = cluster.status(cluster.peer(1)).appliedIndex();
     }
 
+    /** Lets a member catch up from a snapshot beyond the end of the archive, and then lead. */
+    void electLaggingMember() {
+        PeerId leader = leader();
+        List<PeerId> followers =
+                cluster.peers().stream().filter(peer -> !peer.equals(leader)).toList();
+        PeerId lagging = followers.get(0);
+        work(LAG_MAX, 100);
+        cluster.crash(lagging);
+        work(Duration.ofSeconds(20), 100);
+        archive.set(Condition.DOWN);
+        work(Duration.ofSeconds(15), 100);
+        cluster.restart(lagging);
+        work(Duration.ofSeconds(3), 100);
+        cluster.await(cluster.transferLeadership(leader, lagging), SOON);
+        archive.set(Condition.HEALTHY);
+        // The others would fill the gap within seconds, unless they catch up from a snapshot too.
+        leaveBehind(leader, Duration.ofSeconds(3));
+        leaveBehind(followers.get(1), Duration.ofSeconds(20));
+    }
+
+    private void leaveBehind(PeerId member, Duration absence) {
+        cluster.crash(member);
+        work(absence, 50);
+        cluster.restart(member);
+        work(Duration.ofSeconds(1), 100);
+    }
+
     /** Runs the history to its end, and leaves the final content of the archive in the given store. */
     PastHistory run(MemoryArchiveStore remains) {
         runFaults();
@@ -120,7 +153,7 @@ final class ArchivingGroup implements AutoCloseable {
             firstIndex = firstArchivedSnapshot();
             setting.count("upgrade before the first upload");
         }
-        Set<Long> reported = isGapReported ? Set.copyOf(leaderSnapshots) : Set.of();
+        Set<PastHistory.Gap> reported = Set.copyOf(gapsOfNewLeaders);
         PastHistory.Gap gap = setting.exceedsBacklog() ? exceedBacklog() : PastHistory.Gap.NONE;
         // Some advice stays for a minute after its cause.
         for (int second = 0; second < 60 && advice().contains("archive"); second++) {
@@ -238,9 +271,7 @@ final class ArchivingGroup implements AutoCloseable {
 
     private void observe() {
         isGapReported |= advice().contains(" gap ");
-        cluster.nodes().forEach(this::noteFetchedSnapshot);
         Optional<PeerId> leader = cluster.leader();
-        leader.map(fetchedSnapshots::get).ifPresent(leaderSnapshots::add);
         leader.flatMap(cluster::replica).ifPresent(replica -> {
             setting.countIf(lastLeader.isPresent() && !lastLeader.equals(leader), "fail-over");
             lastLeader = leader;
@@ -252,13 +283,31 @@ final class ArchivingGroup implements AutoCloseable {
         });
     }
 
-    /** A fetched snapshot makes the log begin beyond its former end. */
+    /** Notes what the leader reports as missing before the snapshot from which it has caught up. */
+    private void noteGapOfNewLeader() {
+        cluster.nodes().forEach(this::noteFetchedSnapshot);
+        cluster.leader().filter(fetchedSnapshots::containsKey).ifPresent(leader -> {
+            long snapshot = fetchedSnapshots.get(leader);
+            NAMED_GAP
+                    .matcher(cluster.replica(leader).flatMap(Replica::advice).orElse(""))
+                    .results()
+                    .map(named -> named.group(1) == null ? 0 : Long.parseLong(named.group(1)))
+                    .filter(after -> after < snapshot)
+                    .forEach(after -> gapsOfNewLeaders.add(new PastHistory.Gap(after, snapshot)));
+        });
+    }
+
+    /** A member takes snapshots only of entries that it has applied, so it has fetched any later one. */
     private void noteFetchedSnapshot(SimulatedNode node) {
-        long floor = node.disk().durable(Setting.GROUP).floor().index();
-        Long last = lastEntries.put(node.peer(), Math.max(floor, node.disk().safeLastIndex()));
-        if (last != null && floor > last) {
-            fetchedSnapshots.put(node.peer(), floor);
+        if (node.disk().safeLastIndex() == 0) {
+            appliedEntries.put(node.peer(), 0L);
         }
+        cluster.replica(node.peer()).map(Replica::status).ifPresent(status -> {
+            if (status.snapshotIndex() > appliedEntries.getOrDefault(node.peer(), Long.MAX_VALUE)) {
+                fetchedSnapshots.put(node.peer(), status.snapshotIndex());
+            }
+            appliedEntries.merge(node.peer(), Math.max(status.appliedIndex(), status.snapshotIndex()), Math::max);
+        });
     }
 
     private String advice() {

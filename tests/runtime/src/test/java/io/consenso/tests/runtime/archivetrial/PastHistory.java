@@ -15,7 +15,7 @@ import java.util.Set;
  * @param firstIndex from where on the archive must have it, within the retention
  * @param lastIndex an entry that was acknowledged five seconds before the end
  * @param gap where the group has exceeded the bound of the backlog
- * @param leaderSnapshots the entries of the snapshots from which later leaders had caught up; empty if no gap was reported
+ * @param gapsOfNewLeaders each from the entry that the advice of a leader has named, to the snapshot from which it had caught up
  * @param migrating entries at which a migration was under way
  */
 record PastHistory(
@@ -24,7 +24,7 @@ record PastHistory(
         long firstIndex,
         long lastIndex,
         Gap gap,
-        Set<Long> leaderSnapshots,
+        Set<Gap> gapsOfNewLeaders,
         List<Long> migrating,
         long endMillis) {
     /** The entries between these two may be missing. */
