@@ -131,7 +131,7 @@ public final class CommandReader {
         LogPage page = source.pageAfter(index, notices::incomplete);
         long first = page.getFirstIndex();
         if (first > index + 1) {
-            if (index == 0 && since.isIndex() && since.index() > 0 && since.index() < first) {
+            if (index == 0 && since.isIndex() && since.index() > 1 && since.index() < first) {
                 notices.incomplete(
                         "the log begins with entry " + first + ", so the commands from entry " + since.index()
                                 + " on are missing up to there. Read them in the archive, or on a member with a longer log");
