@@ -9,6 +9,7 @@ import io.consenso.examples.ledger.Ledger.Open;
 import io.consenso.examples.ledger.Ledger.Statement;
 import io.consenso.examples.ledger.Ledger.Transfer;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
 import java.util.List;
 
 /** Writes states with idempotency keys, and a state after an erasure. */
@@ -26,7 +27,8 @@ final class PaymentsProgram {
         for (String id : NODES) {
             cluster.start(id, Cluster.CENTURY, group -> new Payments(directoriesFrom));
         }
-        WriteSamples.await(() -> a().status().version().equals(new Version(5, 2)));
+        var newest = new Version(ReplicaOptions.defaults().libraryVersion(), 2);
+        WriteSamples.await(() -> a().status().version().equals(newest));
     }
 
     /** Leaves keys in a snapshot that is a directory. */

@@ -6,11 +6,7 @@ import java.util.Map;
 
 /** Writes the formats that no release has yet. It is compiled with the programs of the last release. */
 public final class NextSamples {
-    private static final Map<String, WriteSamples.Program> PROGRAMS = Map.of(
-            "keys-ordered", Version6Program::keys,
-            "keys-ordered-stream", Version6Program::keysInStream,
-            // The keys of its events on disk contain their times.
-            "parcels-effects", ParcelsProgram.directories(ParcelsProgram::effects));
+    private static final Map<String, WriteSamples.Program> PROGRAMS = Map.of();
 
     private NextSamples() {}
 

@@ -39,7 +39,7 @@ class LockExampleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6", "0.7"})
+    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8"})
     void continuesTheTokensOfFormat2(String release) throws Exception {
         String address = "127.0.0.1:" + LocalCluster.freePorts(1).get(0);
         continuesTheTokens(release, "--peers=a=" + address, "--listen=" + address, "--data=" + data);

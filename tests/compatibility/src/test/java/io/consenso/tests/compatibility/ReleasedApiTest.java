@@ -94,7 +94,8 @@ class ReleasedApiTest {
         }
         assertThat(modules)
                 .as(PROMISE)
-                .isEqualTo(Map.of("0.1", 7, "0.2", 9, "0.3", 13, "0.4", 17, "0.5", 18, "0.6", 18, "0.7", 18));
+                .isEqualTo(
+                        Map.of("0.1", 7, "0.2", 9, "0.3", 13, "0.4", 17, "0.5", 18, "0.6", 18, "0.7", 18, "0.8", 18));
     }
 
     private static List<String> breaks(String release) throws IOException {

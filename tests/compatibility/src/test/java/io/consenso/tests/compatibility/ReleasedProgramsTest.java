@@ -152,6 +152,15 @@ class ReleasedProgramsTest {
                 """);
     }
 
+    @Test
+    void theProgramsWithPrefetchingAndCheckedKeysCompileAndRun() throws IOException, InterruptedException {
+        assertPrints("0.8", """
+                hammers: 3
+                left: 70, again: 70, negative: BAD_AMOUNT
+                order: 7:first, paid for saw, without a key: BAD_IDEMPOTENCY_KEY
+                """);
+    }
+
     private void assertPrints(String release, String expected) throws IOException, InterruptedException {
         compile(release, writeSources(programs(release)));
 

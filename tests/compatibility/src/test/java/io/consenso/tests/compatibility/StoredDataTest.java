@@ -45,22 +45,8 @@ class StoredDataTest {
         assertThat(samples.stream().collect(Collectors.groupingBy(Sample::release, Collectors.counting())))
                 .as(PROMISE + " The number of samples of each release")
                 .isEqualTo(Map.of(
-                        "0.1",
-                        12L,
-                        "0.2",
-                        20L,
-                        "0.3",
-                        36L,
-                        "0.4",
-                        54L,
-                        "0.5",
-                        68L,
-                        "0.6",
-                        68L,
-                        "0.7",
-                        80L,
-                        Releases.NEXT,
-                        6L));
+                        "0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, "0.5", 68L, "0.6", 68L, "0.7", 80L, "0.8",
+                        84L));
         try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
@@ -138,7 +124,8 @@ class StoredDataTest {
             case "takeover" -> {
                 new LedgerCheck(unpacked, expected).checkDirectories();
                 new HistoriesCheck(unpack(sample), expected).check();
-                new TakeOverCheck(unpack(sample), expected).check();
+                new TakeOverCheck(unpack(sample), expected)
+                        .check(!sample.release().equals("0.7"));
             }
             case "etcd" -> {
                 StorageCheck.checkAll(unpacked, expected);

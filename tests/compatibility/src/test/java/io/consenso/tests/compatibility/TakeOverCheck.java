@@ -35,12 +35,21 @@ final class TakeOverCheck {
         location = sample.resolve("archive").toString();
     }
 
-    void check() throws Exception {
+    void check(boolean hasLostAddresses) throws Exception {
         StorageCheck.checkAll(sample, expected);
         long historyId = expected.number("history id/" + group);
         Continuation mark = markOf(0).orElseThrow(() -> new AssertionError("the archive has no mark of the take-over"));
         assertThat(mark.getStorageId()).as("the history that has taken over").isEqualTo(historyId);
         assertThat(mark.getEndedHistoriesList()).as("the ended histories").containsExactly(0L);
+        if (hasLostAddresses) {
+            assertThat(mark.getLostAddressesList())
+                    .as("the addresses of x, y and z")
+                    .hasSize(3);
+            for (int i = 0; i < 3; i++) {
+                assertThat(expected.text("wanted before the take-over").split(",", -1))
+                        .contains(mark.getLost(i) + "=" + mark.getLostAddresses(i));
+            }
+        }
         assertThat(markOf(historyId)).as("the mark of the new history").isEmpty();
 
         checkStopped("x");
