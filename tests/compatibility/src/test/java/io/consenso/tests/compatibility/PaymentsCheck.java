@@ -30,13 +30,14 @@ final class PaymentsCheck {
         balances = expected.text("balances");
     }
 
-    void checkKeys() throws Exception {
+    /** @param queue the table in which the release keeps the order of the keys */
+    void checkKeys(String queue) throws Exception {
         assertThat(outcomes.values())
                 .as("the remembered outcomes")
                 .anyMatch(outcome -> outcome.matches("\\d+ at \\d+"))
                 .anyMatch(outcome -> outcome.contains("DECLINED"));
         if (expected.find("stream").isPresent()) {
-            checkStream();
+            checkStream(queue);
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             nodes.startAndCheck(this::newState);
@@ -91,12 +92,12 @@ final class PaymentsCheck {
         return new Payments(expected.find("stream").isPresent() ? SampleNodes.VERSION + 1 : 1);
     }
 
-    private void checkStream() throws IOException {
+    private void checkStream(String queue) throws IOException {
         try (Storage storage = StorageCheck.open(sample, expected, "a");
                 InputStream in = StorageCheck.openSnapshot(storage, Payments.GROUP)) {
             assertThat(new String(in.readAllBytes(), ISO_8859_1))
                     .as("the snapshot of a")
-                    .contains("CsRows\0\2", "$idempotency-keys", "$idempotency-queue");
+                    .contains("CsRows\0\2", "$idempotency-keys", queue);
         }
     }
 

@@ -115,7 +115,9 @@ class StoredDataTest {
                 new LedgerCheck(unpacked, expected).checkDirectories();
                 new HistoriesCheck(unpack(sample), expected).check();
             }
-            case "keys" -> new PaymentsCheck(unpacked, expected).checkKeys();
+            case "keys" ->
+                new PaymentsCheck(unpacked, expected)
+                        .checkKeys(sample.release().equals("0.7") ? "$idempotency-queue" : "$idempotency-expiry");
             case "erased" -> new PaymentsCheck(unpacked, expected).checkErasure();
             case "standbys" -> {
                 new LedgerCheck(unpacked, expected).checkDirectories();
