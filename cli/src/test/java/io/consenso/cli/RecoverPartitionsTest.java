@@ -181,9 +181,9 @@ class RecoverPartitionsTest {
         nodes.stop("a", "b");
 
         assertThat(nodes.run(aloneWithAddressOf("b")))
-                .contains("the group uses")
-                .doesNotContain("remove-group", "Done");
-        assertThat(nodes.exitCode).isNotZero();
+                .contains("orders.directory continues on a", "orders.3-of-4 continues on a", "Done")
+                .doesNotContain("remove-group", "the group uses");
+        assertThat(nodes.exitCode).isZero();
     }
 
     @Test
