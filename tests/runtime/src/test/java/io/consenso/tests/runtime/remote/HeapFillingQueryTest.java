@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a query which may have filled the heap of one member does not reach a second one. A query contains the seconds
@@ -127,12 +129,17 @@ class HeapFillingQueryTest extends RemoteTest {
         assertMoves(slow, Duration.ofSeconds(75));
     }
 
-    @Test
-    void aQueryLeavesAPausedMemberInTimeForItsDeadline() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQueryLeavesAPausedMemberInTimeForItsDeadline(boolean isConnectionReset) {
         PeerId leader = startWatched();
         var slow = remotely(client -> client.query(Bytes.ofLong(12), PATIENT.withTimeout(Duration.ofSeconds(20))));
         run(1_000);
-        simulation.network().isolate(leader);
+        if (isConnectionReset) {
+            disconnect(leader);
+        } else {
+            simulation.network().isolate(leader);
+        }
 
         assertMoves(slow, Duration.ofSeconds(19));
     }
