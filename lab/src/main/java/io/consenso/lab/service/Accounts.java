@@ -31,6 +31,9 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
 
     record Open(int first, int count, boolean indexed) implements Change {}
 
+    /** Reads accounts. It is a command, so that it fills the row cache of every replica. */
+    record Read(int first, int count, boolean indexed) implements Change {}
+
     record Update(String id, String note) implements Change {}
 
     record Transfer(String from, String to, long amount) implements Change {}
@@ -128,6 +131,12 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
             Account account = tables.get(PLAIN, update.id()).orElseThrow();
             tables.put(PLAIN, update.id(), account.with(account.balance(), update.note()));
             return new Done(account.version() + 1);
+        } else if (change instanceof Read read) {
+            for (int number = read.first(); number < read.first() + read.count(); number++) {
+                Account unused =
+                        tables.get(read.indexed() ? INDEXED : PLAIN, id(number)).orElseThrow();
+            }
+            return new Done(1);
         }
         openAccounts((Open) change, tables);
         return new Done(1);

@@ -18,6 +18,7 @@ import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -83,13 +84,19 @@ public final class ServiceNode {
         };
     }
 
+    /** Creates all accounts, and then reads them, because a write adds no row to the cache. */
     private String open(boolean isIndexed) throws Exception {
+        proposeForAllRows((first, count) -> new Accounts.Open(first, count, isIndexed));
+        proposeForAllRows((first, count) -> new Accounts.Read(first, count, isIndexed));
+        return "opened";
+    }
+
+    private void proposeForAllRows(BiFunction<Integer, Integer, Accounts.Change> command) throws Exception {
         for (int first = 0; first < rows; first += ROWS_PER_COMMAND) {
             replica.typed(Accounts.SCHEMA)
-                    .propose(new Accounts.Open(first, Math.min(ROWS_PER_COMMAND, rows - first), isIndexed))
+                    .propose(command.apply(first, Math.min(ROWS_PER_COMMAND, rows - first)))
                     .get();
         }
-        return "opened";
     }
 
     /** Waits until this entry is applied. Returns the number of commands and the nanoseconds since the node began to start. */

@@ -9,6 +9,9 @@
  * turn, the benchmark waits for the compactions or checkpoints that it has left. Some work still reaches into the next
  * turns, so compare two builds only with mixes that both support.
  *
+ * <p>The load leaves the tables of PostgreSQL in its buffers. Consenso caches only rows that were read, so each replica
+ * reads all accounts once before the warm-up. Both then begin with the full caches of a service that has run for long.
+ *
  * <p>Consenso runs as three processes with default options, except that it has as much memory as PostgreSQL. The
  * request threads are in the process of the leader, as those of an application would be, and each waits for its reply.
  * The CPU time is that of all three processes, without their compilers. A pause is the longest time between two
