@@ -47,6 +47,7 @@ public final class Compaction {
     private final Sender sender;
     private final LongSupplier commitIndex;
     private final CatchUpLog catchUp;
+    private final ArchiveBacklog backlog;
     private @Nullable Taken asked;
 
     /** The entries up to this one stay only until the leader has said that no member lacks them. */
@@ -80,17 +81,20 @@ public final class Compaction {
         sender = loop.frames()::send;
         commitIndex = current::handedToApply;
         catchUp = new CatchUpLog(loop, current, snapshots.store().live().isPresent());
+        backlog = new ArchiveBacklog(log);
     }
 
-    /** Works out what stays before the newest snapshot. Snapshot lane, because it may read the free space of the disk. */
+    /** Works out what stays before the newest snapshot. Snapshot lane, because it may read from the disk. */
     Taken describe(SnapshotMeta meta, LogRetention kept) {
         long stateBytes = snapshots.store().latest().map(Stored::length).orElse(0L);
         LongSupplier availableBytes = () -> context.storage().stateDisk().availableBytes();
         long bytesMax = kept.bytesMax(context.implied().hasDefaultTrailing(), stateBytes, availableBytes);
-        long beforeBacklog = archivedIndex == Long.MAX_VALUE
-                ? 0
-                : kept.beforeBacklog(
-                        availableBytes.getAsLong(), context.node().archives().users());
+        long beforeBacklog = 0;
+        if (archivedIndex != Long.MAX_VALUE) {
+            int groups = context.node().archives().users();
+            long backlogBytesMax = kept.backlogBytesMax(availableBytes.getAsLong(), groups);
+            beforeBacklog = backlog.lastInExcess(kept.lengths(), backlogBytesMax, archivedIndex);
+        }
         return new Taken(
                 meta,
                 kept,

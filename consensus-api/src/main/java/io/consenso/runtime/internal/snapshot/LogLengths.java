@@ -9,9 +9,10 @@ import java.util.List;
  * The length of the log at its last snapshots, which tells about how much space the entries after an index take.
  *
  * @param points ascending; the first one is the beginning of the log
+ * @param restored the snapshot from which the replica has started, or the beginning of the log
  */
-record LogLengths(List<Point> points) {
-    static final LogLengths EMPTY = new LogLengths(List.of(new Point(0, 0)));
+record LogLengths(List<Point> points, Point restored) {
+    static final LogLengths EMPTY = new LogLengths(List.of(new Point(0, 0)), new Point(0, 0));
 
     /** What the storage adds to an entry. */
     private static final int ENTRY_OVERHEAD_BYTES = 64;
@@ -19,6 +20,19 @@ record LogLengths(List<Point> points) {
     private static final int POINTS_MAX = 64;
 
     record Point(long index, long bytes) {}
+
+    static LogLengths restoredAt(long index, long entryBytes) {
+        LogLengths lengths = EMPTY.and(index, entryBytes);
+        return new LogLengths(lengths.points, lengths.last());
+    }
+
+    long bytesSinceRestore() {
+        return last().bytes() - restored.bytes();
+    }
+
+    private Point last() {
+        return points.get(points.size() - 1);
+    }
 
     /** Returns these lengths with another one. */
     LogLengths and(long index, long entryBytes) {
@@ -28,7 +42,7 @@ record LogLengths(List<Point> points) {
             next.remove(closest(next));
         }
         next.add(new Point(index, entryBytes + index * ENTRY_OVERHEAD_BYTES));
-        return new LogLengths(List.copyOf(next));
+        return new LogLengths(List.copyOf(next), restored);
     }
 
     /** Returns the position of the inner point whose neighbours are closest, compared with their distance from the end. */
@@ -49,7 +63,7 @@ record LogLengths(List<Point> points) {
 
     /** Returns the index after which the entries up to the last point take about so many bytes. */
     long indexBefore(long bytes) {
-        long target = points.get(points.size() - 1).bytes() - bytes;
+        long target = last().bytes() - bytes;
         for (int i = points.size() - 1; i > 0; i--) {
             Point from = points.get(i - 1);
             Point to = points.get(i);

@@ -50,10 +50,10 @@ record LogRetention(ReplicaOptions options, LogLengths lengths, long trailingFro
         return Math.min(Math.min(trailingFrom, servedIndex), bytesMax == 0 ? Long.MAX_VALUE : forMembers);
     }
 
-    /** Returns the last entry that goes even if the archive lacks it. The groups share a quarter of the free space. */
-    long beforeBacklog(long availableBytes, int groups) {
+    /** Returns how many bytes of log may stay for the archive. The groups share a quarter of the free space. */
+    long backlogBytesMax(long availableBytes, int groups) {
         long share = Math.max(0, availableBytes) / 4 / Math.max(1, groups);
-        return lengths.indexBefore(Math.min(share, options.archiveBacklogBytesMax()));
+        return Math.min(share, options.archiveBacklogBytesMax());
     }
 
     /** Returns the last entry that goes even if the {@link CatchUpLog} would keep it. */

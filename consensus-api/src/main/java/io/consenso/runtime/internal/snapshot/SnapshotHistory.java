@@ -106,7 +106,7 @@ final class SnapshotHistory {
     void restored(Extent at, long nowNanos) {
         advisedIndex = 0;
         hasTurn = false;
-        lengths = LogLengths.EMPTY.and(at.index(), at.bytes());
+        lengths = LogLengths.restoredAt(at.index(), at.bytes());
         marks = new Marks(at, at);
         marksBefore = marks;
         sinceNanos = nowNanos;
