@@ -236,11 +236,16 @@ class IdempotencyKeysTest {
         assertThat(contents(live).contains(secret)).isFalse();
     }
 
+    /** Leaves out the files of options, which have no rows: an open database deletes the old ones in the background. */
     private static String contents(Path directory) throws IOException {
         var text = new StringBuilder();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                text.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                if (Files.isDirectory(entry)) {
+                    text.append(contents(entry));
+                } else if (!entry.getFileName().toString().startsWith("OPTIONS-")) {
+                    text.append(Files.readString(entry, StandardCharsets.ISO_8859_1));
+                }
             }
         }
         return text.toString();
