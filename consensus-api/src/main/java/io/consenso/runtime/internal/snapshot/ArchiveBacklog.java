@@ -2,28 +2,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.snapshot;
 
+import io.consenso.ForeignText;
 import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;
 import java.io.UncheckedIOException;
 import java.util.List;
+import org.slf4j.Logger;
 
 /**
  * Finds the entries that exceed the limit of the backlog, and so go although the archive lacks them. Snapshot lane only.
  *
- * <p>For the entries before the snapshot from which a replica has started, its {@link LogLengths} know only the average size of
+ * <p>For the entries before the snapshot that a replica has restored last, its {@link LogLengths} know only the average size of
  * the whole history. That can be far off, so this class reads those entries once, if the archive lacks them.
  */
 final class ArchiveBacklog {
+    private static final Logger LOG = ForeignText.logger(ArchiveBacklog.class);
     private static final long READ_BYTES_MAX = 1 << 20;
 
-    /** The sizes within one read count as equal, so a read is a small part of the limit. */
+    /** The result can be off by one read, because only its total size is kept. This keeps that error small. */
     private static final int READS_PER_LIMIT = 64;
 
+    private final String name;
     private final LogView log;
     private LogLengths measured = LogLengths.EMPTY;
     private long measuredTo;
 
-    ArchiveBacklog(LogView log) {
+    ArchiveBacklog(String name, LogView log) {
+        this.name = name;
         this.log = log;
     }
 
@@ -40,8 +45,7 @@ final class ArchiveBacklog {
                 measured = measure(after, restored, Math.min(READ_BYTES_MAX, 1 + bytesMax / READS_PER_LIMIT));
                 measuredTo = restored;
             } catch (UncheckedIOException e) {
-                // The entries stay until the next snapshot tries again. If they are damaged, whoever needs them reports
-                // that.
+                LOG.warn("{}: cannot read the entries that the archive lacks; keeping them for now", name, e);
                 return 0;
             }
         }

@@ -81,7 +81,7 @@ public final class Compaction {
         sender = loop.frames()::send;
         commitIndex = current::handedToApply;
         catchUp = new CatchUpLog(loop, current, snapshots.store().live().isPresent());
-        backlog = new ArchiveBacklog(log);
+        backlog = new ArchiveBacklog(context.name(), log);
     }
 
     /** Works out what stays before the newest snapshot. Snapshot lane, because it may read from the disk. */

@@ -9,7 +9,7 @@ import java.util.List;
  * The length of the log at its last snapshots, which tells about how much space the entries after an index take.
  *
  * @param points ascending; the first one is the beginning of the log
- * @param restored the snapshot from which the replica has started, or the beginning of the log
+ * @param restored the snapshot that the replica has restored last, or the beginning of the log
  */
 record LogLengths(List<Point> points, Point restored) {
     static final LogLengths EMPTY = new LogLengths(List.of(new Point(0, 0)), new Point(0, 0));

@@ -47,6 +47,30 @@ class ArchiveBacklogTest extends ArchivingTest {
                 .isBetween(9L, 16L);
     }
 
+    @Test
+    void aBacklogThatCannotBeReadStaysUntilNewEntriesReachTheLimit() {
+        PeerId leader = startArchived();
+        failArchive();
+        write(leader, 9, 10);
+        checkpointAll();
+        PeerId damaged = others(leader).get(0);
+        long index = log(damaged).lastIndex() - 5;
+        cluster.crash(damaged);
+        cluster.restart(damaged);
+        run(1_000);
+        node(damaged).disk().damageEntry(GROUP, index);
+
+        write(leader, 1, 10);
+        checkpointAll();
+        assertThat(warnings.take()).anyMatch(line -> line.contains("cannot read the entries that the archive lacks"));
+        assertThat(log(damaged).floor().index()).isLessThan(index);
+
+        write(leader, 11, LIMIT_BYTES / 10);
+        checkpointAll();
+        assertThat(log(damaged).floor().index()).isGreaterThan(index);
+        assertThat(cluster.isHalted(damaged)).isFalse();
+    }
+
     private void write(PeerId leader, int commands, int bytes) {
         for (int i = 0; i < commands; i++) {
             propose(leader, "x".repeat(bytes));
