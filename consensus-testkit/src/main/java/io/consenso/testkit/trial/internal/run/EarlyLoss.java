@@ -7,7 +7,8 @@ import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.testkit.simulation.CountedStorages;
 import io.consenso.testkit.simulation.SimulatedCluster;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -16,14 +17,16 @@ record EarlyLoss(Group<?> group, EngineFactory<?> engine) {
     /** Returns whether the founding must begin again, or the group has no quorum without a founder that has no vote yet. */
     boolean hasStoppedGroup() {
         SimulatedCluster<?> cluster = group.cluster();
-        List<Membership> used = cluster.peersWithData().stream()
+        Map<PeerId, Membership> used = new HashMap<>();
+        cluster.peersWithData().stream()
                 .filter(peer -> CountedStorages.isInGroup(cluster, peer))
-                .flatMap(peer -> cluster.replica(peer).stream()
+                .forEach(peer -> cluster.replica(peer)
                         .map(replica -> replica.status().membership())
-                        .filter(members -> members.contains(peer) && isKept(peer, members)))
-                .toList();
+                        .filter(members -> members.contains(peer) && isKept(peer, members))
+                        .ifPresent(members -> used.put(peer, members)));
         return CountedStorages.hasRivalRecords(cluster)
-                || (used.stream().anyMatch(this::lacksStorage) && used.stream().noneMatch(this::decides));
+                || (used.values().stream().anyMatch(this::lacksStorage)
+                        && used.values().stream().noneMatch(members -> decides(members, used)));
     }
 
     private boolean lacksStorage(Membership members) {
@@ -31,18 +34,22 @@ record EarlyLoss(Group<?> group, EngineFactory<?> engine) {
                 .anyMatch(peer -> group.counted().of(peer, members).isEmpty());
     }
 
-    private boolean decides(Membership members) {
-
-        return kept(members.voters(), members) >= Math.max(engine.writeQuorum(members), engine.electionQuorum(members))
+    private boolean decides(Membership members, Map<PeerId, Membership> used) {
+        int quorum = Math.max(engine.writeQuorum(members), engine.electionQuorum(members));
+        return votes(members.voters(), members, used) >= quorum
                 && members.change()
                         .filter(Membership.Change::isDecided)
-                        .map(change -> 2 * kept(change.voters(), members)
+                        .map(change -> 2 * votes(change.voters(), members, used)
                                 > change.voters().size())
                         .orElse(true);
     }
 
-    private long kept(Set<PeerId> voters, Membership members) {
-        return voters.stream().filter(peer -> isKept(peer, members)).count();
+    /** A voter that uses newer members does not help the older ones to decide. */
+    private long votes(Set<PeerId> voters, Membership members, Map<PeerId, Membership> used) {
+        return voters.stream()
+                .filter(peer -> isKept(peer, members)
+                        && used.getOrDefault(peer, members).index() <= members.index())
+                .count();
     }
 
     /** The disk of a node that is down after the faults is lost. */
