@@ -48,6 +48,10 @@ final class MappedFile implements Closeable {
             MappedByteBuffer memory = channel.map(MapMode.READ_WRITE, 0, bytes);
             return new MappedFile(path, memory, () -> unmap(memory));
         } catch (InvocationTargetException e) {
+            // Callers tell an interrupt from a fault of the disk by the type of the exception.
+            if (e.getCause() instanceof IOException cause) {
+                throw cause;
+            }
             throw new IOException(path + " cannot be mapped: " + e.getCause(), e.getCause());
         } catch (ReflectiveOperationException e) {
             throw new IOException(path + " cannot be mapped: " + e, e);
