@@ -17,6 +17,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -138,11 +139,19 @@ public final class HttpEndpoint implements AutoCloseable {
         Objects.requireNonNull(passes, "passes");
         Objects.requireNonNull(passed, "passed");
         Objects.requireNonNull(failed, "failed");
-        if (!path.startsWith("/") || !path.equals(URI.create(path).getPath())) {
+        if (!isPath(path)) {
             throw new IllegalArgumentException("\"" + path + "\" is no path such as /health");
         }
         route(exchange -> answer(exchange, passes, passed, failed), path);
         return this;
+    }
+
+    private static boolean isPath(String text) {
+        try {
+            return text.startsWith("/") && text.equals(new URI(text).getPath());
+        } catch (URISyntaxException e) {
+            return false;
+        }
     }
 
     private void route(HttpHandler handler, String... paths) {
