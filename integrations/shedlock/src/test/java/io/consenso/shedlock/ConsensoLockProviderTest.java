@@ -30,7 +30,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -39,6 +38,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -90,7 +90,7 @@ class ConsensoLockProviderTest {
                 return now + clockAheadMillis;
             }
 
-            /** The script is for one thread. {@link KeepAliveTest} runs the provider's own extensions. */
+            // The script is for one thread. KeepAliveTest runs the provider's own extensions.
             @Override
             public Lane lane(String name) {
                 Lane lane = super.lane(name);
@@ -367,12 +367,18 @@ class ConsensoLockProviderTest {
 
     @Test
     void aKeepAliveLockProviderExtendsTheLock() {
-        List<Runnable> extensions = new ArrayList<>();
+        AtomicReference<Runnable> extension = new AtomicReference<>();
+        // Depending on its version, ShedLock schedules each extension, or one task that repeats.
         ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1) {
             @Override
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                extension.set(task);
+                return super.schedule(() -> {}, 1, TimeUnit.DAYS);
+            }
+
+            @Override
             public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
-                extensions.add(task);
-                return schedule(() -> {}, 1, TimeUnit.DAYS);
+                return schedule(task, delay, unit);
             }
         };
         try {
@@ -381,11 +387,11 @@ class ConsensoLockProviderTest {
                     .orElseThrow();
             for (int i = 0; i < 3; i++) {
                 now += 300_000;
-                extensions.get(0).run();
+                extension.get().run();
                 assertThat(millisLeft()).isEqualTo(600_000);
             }
             failNext(noLeader);
-            extensions.get(0).run();
+            extension.get().run();
             assertThat(warnings()).singleElement().asString().contains("not extended", "no leader");
             held.unlock();
             assertThat(millisLeft()).isZero();

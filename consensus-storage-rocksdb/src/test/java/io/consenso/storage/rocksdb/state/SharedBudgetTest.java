@@ -143,7 +143,13 @@ class SharedBudgetTest {
         List<Table<Bytes, Bytes>> tables = IntStream.range(0, 32)
                 .mapToObj(i -> Table.of("t" + i, Codec.BYTES, Codec.BYTES))
                 .toList();
-        ScriptedMachine machine = open(new ScriptedMachine(tables.toArray(Table<?, ?>[]::new)));
+        ScriptedMachine machine = open(new ScriptedMachine(tables.toArray(Table<?, ?>[]::new)) {
+            // RocksDB rewrites a file of the last level once, at a time that depends on its version.
+            @Override
+            protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+                options.setDisableAutoCompactions(true);
+            }
+        });
         for (int round = 0; round < 10; round++) {
             tables.forEach(table -> write(machine, table, 2));
         }
