@@ -11,6 +11,7 @@ import io.consenso.client.MemberDetails;
 import io.consenso.client.MemberStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -243,7 +244,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         consumers().forEach(consumer -> lines.add(consumer.line()));
         lines.addAll(advice.lines(text ->
                 isShared || members.stream().noneMatch(row -> row.health().contains(text))));
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     List<String> differences() {

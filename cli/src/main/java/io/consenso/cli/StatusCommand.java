@@ -9,6 +9,7 @@ import io.consenso.client.Client;
 import io.consenso.spi.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +88,7 @@ class StatusCommand extends RemoteCommand {
         for (int from = 0; from < names.size(); from += CLIENTS_MAX) {
             reports.addAll(askTogether(transport, names.subList(from, Math.min(names.size(), from + CLIENTS_MAX))));
         }
-        return reports;
+        return Collections.unmodifiableList(reports);
     }
 
     private static List<String> setsAmong(List<String> groups) {

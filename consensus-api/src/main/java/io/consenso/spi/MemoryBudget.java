@@ -5,6 +5,7 @@ package io.consenso.spi;
 import io.consenso.internal.race.Racy;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -286,7 +287,7 @@ public final class MemoryBudget {
             if (serve(releaser, served)) {
                 forget(releaser);
             }
-            return served;
+            return Collections.unmodifiableList(served);
         }
 
         private boolean serve(Account account, List<Runnable> served) {

@@ -15,6 +15,7 @@ import io.consenso.paxos.internal.wire.Message.Promise;
 import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -220,6 +221,6 @@ final class Acceptor {
         for (int i = 0; i < voted.size(); i++) {
             ranges.add(new Slots(voted.left(i), voted.right(i)));
         }
-        return ranges;
+        return Collections.unmodifiableList(ranges);
     }
 }

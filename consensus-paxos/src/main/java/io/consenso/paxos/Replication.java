@@ -9,6 +9,7 @@ import io.consenso.paxos.internal.wire.EntryLists;
 import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Sends the proposals, heartbeats and watermarks of one leader. */
@@ -77,7 +78,7 @@ final class Replication {
         for (List<Entry> message : EntryLists.split(entries, state.options().entriesBytesMax())) {
             messages.add(accept(message, watermark));
         }
-        return messages;
+        return Collections.unmodifiableList(messages);
     }
 
     private Message.Accept accept(List<Entry> message, long watermark) {

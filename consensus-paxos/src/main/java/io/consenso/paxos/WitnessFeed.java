@@ -8,6 +8,7 @@ import io.consenso.engine.parts.WitnessPace;
 import io.consenso.paxos.OpenProposals.Proposed;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -83,7 +84,7 @@ final class WitnessFeed {
             pace.released(held.firstKey(), state.now());
             released.add(held.pollFirstEntry().getValue());
         }
-        return released;
+        return Collections.unmodifiableList(released);
     }
 
     /** Returns whether a voter with data has stored the proposal, and all others that are not late. */

@@ -64,7 +64,7 @@ class MembershipScenarioTest {
     }
 
     /** How far a change of the members has come, according to the log of one replica. */
-    private enum Stage {
+    enum Stage {
         BEGUN,
         DECIDED,
         /** Only the new voters decide in the next slot. */

@@ -8,6 +8,7 @@ import io.consenso.coordination.Send;
 import io.consenso.coordination.detector.FailureDetector;
 import io.consenso.coordination.detector.HeartbeatDetector;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -176,7 +177,7 @@ final class BullyElectionProcess implements ElectionProcess<BullyElectionMessage
             // This process already leads, so repeating its announcement replaces an election.
             sends.add(new Send<>(from, new BullyElectionMessage.Coordinator(leaderEpoch)));
         }
-        return sends;
+        return Collections.unmodifiableList(sends);
     }
 
     private List<Send<BullyElectionMessage>> onAnswer(long nowNanos, PeerId from, long known) {

@@ -5,6 +5,7 @@ package io.consenso.coordination.mutex;
 import io.consenso.PeerId;
 import io.consenso.coordination.Send;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -78,7 +79,7 @@ final class CentralServer {
         if (resource.queue.contains(waiting)) {
             sends.add(queued(resource, waiting));
         }
-        return sends;
+        return Collections.unmodifiableList(sends);
     }
 
     List<Send<CentralServerMessage>> release(long now, PeerId from, CentralServerMessage.Release release) {

@@ -13,6 +13,7 @@ import io.consenso.coordination.mutex.TokenRingMessage.Receipt;
 import io.consenso.coordination.mutex.TokenRingMessage.Token;
 import io.consenso.coordination.mutex.TokenRingMessage.Welcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -115,7 +116,7 @@ final class TokenRingProcess implements MutexProcess<TokenRingMessage> {
             sends.add(new Send<>(from, new Welcome(join.incarnation(), incarnation, newest.number())));
             // If the peer has restarted, it does not know the messages that were passed to it before.
             sends.addAll(allNotPassed(now, unconfirmed.pollTo(from)));
-            return sends;
+            return Collections.unmodifiableList(sends);
         } else if (message instanceof Welcome welcome) {
             return onWelcome(now, from, welcome);
         } else if (message instanceof Leave leave) {

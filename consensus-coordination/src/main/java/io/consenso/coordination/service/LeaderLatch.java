@@ -107,12 +107,14 @@ public final class LeaderLatch implements AutoCloseable {
         LOG.error("This process will not lead {}: {}", ForeignText.quoted(key.name()), reason);
     }
 
+    @SuppressWarnings("ReferenceEquality") // each candidacy is a future of its own
     private void campaignAgain(CompletableFuture<Grant> ended) {
         if (candidacy == ended) {
             becomeCandidate();
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // each candidacy is a future of its own
     private void lead(CompletableFuture<Grant> mine, Grant grant) {
         leading = grant;
         client.refusedCandidates().remove(key);

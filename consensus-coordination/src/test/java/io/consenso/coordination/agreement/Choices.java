@@ -34,8 +34,8 @@ final class Choices {
                 chosen.set(last, chosen.get(last) + 1);
                 return true;
             }
-            chosen.remove(last);
-            outOf.remove(last);
+            chosen.remove(/* index */ last);
+            outOf.remove(/* index */ last);
         }
         return false;
     }

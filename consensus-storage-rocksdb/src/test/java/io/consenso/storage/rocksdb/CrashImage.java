@@ -67,7 +67,7 @@ public record CrashImage(Path directory) {
                 records.add(record);
             }
         }
-        records.sort(Comparator.comparingLong(JournalRecord::sequence).thenComparing(JournalRecord::incarnation));
+        records.sort(Comparator.comparingLong(JournalRecord::sequence).thenComparingLong(JournalRecord::incarnation));
         return records;
     }
 

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage.GroupBatch;
+import io.consenso.storage.rocksdb.internal.file.Platform;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
 import io.consenso.tests.fixtures.Seeds;
 import java.io.BufferedReader;
@@ -236,8 +236,7 @@ final class RocksStorageTest {
         assumeTrue(Files.getFileStore(file).getBlockSize() <= Blocks.BYTES, "needs small blocks");
         FileChannel channel;
         try {
-            channel = FileChannel.open(
-                    file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+            channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, Platform.directIo());
         } catch (UnsupportedOperationException | IOException e) {
             return abort("needs a file system with O_DIRECT: " + e);
         }

@@ -162,7 +162,7 @@ public final class MemoryLog implements Log {
     @Override
     public List<Entry> entries(long from, long toExclusive, long bytesMax) {
         if (from >= toExclusive) {
-            return List.of();
+            return new ArrayList<>();
         }
         List<Entry> taken = new ArrayList<>();
         long bytes = 0;

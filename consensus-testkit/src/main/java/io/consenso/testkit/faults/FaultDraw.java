@@ -224,7 +224,7 @@ final class FaultDraw {
      */
     private void moveTheGroup(Fault leave) {
         List<Integer> order = shuffled();
-        if (order.remove(leave.nodes().get(0))) {
+        if (order.remove(/* element */ leave.nodes().get(0))) {
             int along = random.nextInt(order.size());
             order.subList(0, along)
                     .forEach(node -> add(new Fault(leave.at(), FaultKind.LEAVE, List.of(node), leave.lasting(), 0)));

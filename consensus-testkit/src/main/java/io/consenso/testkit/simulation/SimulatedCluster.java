@@ -540,7 +540,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         } else {
             others.add(PeerId.of("unknown"));
         }
-        return others;
+        return Collections.unmodifiableList(others);
     }
 
     private final class HaltListener implements ReplicaListener {

@@ -125,7 +125,8 @@ record Replay(String command, String seedFlag, String scheduleFlag) {
 
     private static boolean isOfTest(StackWalker.StackFrame frame) {
         Class<?> declaring = frame.getDeclaringClass();
-        boolean isOwn = declaring.getPackage() == Replay.class.getPackage() && OWN.contains(declaring.getSimpleName());
+        boolean isOwn =
+                declaring.getPackage().equals(Replay.class.getPackage()) && OWN.contains(declaring.getSimpleName());
         return !isOwn && !declaring.getName().startsWith("java.");
     }
 }

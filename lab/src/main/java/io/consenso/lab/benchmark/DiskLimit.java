@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.benchmark;
 
-import com.sun.nio.file.ExtendedOpenOption;
+import io.consenso.storage.rocksdb.internal.file.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -39,7 +39,7 @@ final class DiskLimit implements BenchSystem {
         Path file = group.data().resolve("log");
         Files.write(file, new byte[(int) FILE_BYTES]);
         FileChannel log =
-                FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+                FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, Platform.directIo());
         Thread writer = new Thread(() -> writeForever(log), "log");
         writer.setDaemon(true);
         writer.start();

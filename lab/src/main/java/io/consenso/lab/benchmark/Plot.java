@@ -102,6 +102,7 @@ final class Plot {
         add("<text x='%.1f' y='%.1f' text-anchor='%s'>%s</text>", x, y, anchor, text);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the lab does not depend on the annotations of Error Prone
     private void add(String format, Object... arguments) {
         svg.append(String.format(Locale.ROOT, format, arguments)).append('\n');
     }

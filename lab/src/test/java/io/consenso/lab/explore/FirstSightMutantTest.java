@@ -162,7 +162,7 @@ class FirstSightMutantTest {
     }
 
     /** Takes an engine, a place and a pattern. Returns the first failure that has the pattern, or an empty text. */
-    private abstract static class Finder implements Function<String, String> {
+    abstract static class Finder implements Function<String, String> {
         abstract Stream<String> failures(Protocol protocol, String place);
 
         @Override

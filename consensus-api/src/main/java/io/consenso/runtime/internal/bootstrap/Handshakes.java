@@ -16,6 +16,7 @@ import io.consenso.runtime.proto.Introduction;
 import io.consenso.runtime.proto.Place;
 import io.consenso.spi.Frame;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -152,7 +153,7 @@ public final class Handshakes {
             taken.add(frames.prepare(reply.storageId, reply.to, reply.kind, content));
         }
         replies.clear();
-        return taken;
+        return Collections.unmodifiableList(taken);
     }
 
     /** Returns whether the peer belongs to the same group, or wants to join it. */

@@ -25,6 +25,7 @@ import io.consenso.runtime.proto.MigrationPart;
 import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -232,7 +233,7 @@ public final class MigrationTurn extends LoopTask {
         if (migrations.hasNeverStopped()) {
             excused.addAll(loop.progress().membership().learners());
         }
-        return excused;
+        return Collections.unmodifiableSet(excused);
     }
 
     /** A migration without rows, such as that of a new group, has no result that a member could misread. */

@@ -74,6 +74,7 @@ public final class ClientServer implements Transport.Receiver {
     private final Map<PeerId, Long> pausedAtNanos = new ConcurrentHashMap<>();
 
     /** The queries with a deadline of their own, which may be hours away. They end when their client leaves. */
+    @SuppressWarnings("UndefinedEquals") // a CompletableFuture equals only itself
     private final Map<CompletableFuture<Bytes>, PeerId> timedQueries = new ConcurrentHashMap<>();
 
     /** The connected clients that have asked for the location. They get it again when the members change. */

@@ -43,6 +43,7 @@ public record ClientFrame(ClientRequest request, Bytes query) {
      * Initializes the classes with which callers build requests. That takes more stack than a call checks for, and an
      * overflow in a static initializer breaks a class for good.
      */
+    @SuppressWarnings("RedundantSetterCall") // each call initializes classes
     public static void loadClasses() {
         var unused = ClientRequest.newBuilder()
                 .setFeed(FeedRequest.newBuilder())

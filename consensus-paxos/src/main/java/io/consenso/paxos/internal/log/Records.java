@@ -172,7 +172,7 @@ public final class Records {
     public List<Entry> entries(long from, long to, long bytesMax) {
         long first = Math.max(from, floor.index() + 1);
         if (to < first) {
-            return List.of();
+            return new ArrayList<>();
         }
         long end = to == Long.MAX_VALUE ? to : to + 1;
         List<Entry> there = first > stored.lastIndex() ? List.of() : stored(first, end, bytesMax);

@@ -11,6 +11,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.slf4j.Logger;
@@ -70,7 +71,7 @@ final class TornTail {
         for (RecordFile file : torn) {
             tails.add(new TornTail(file));
         }
-        return tails;
+        return Collections.unmodifiableList(tails);
     }
 
     /** Returns whether a file in this directory {@link RecordFile#hangsRocksDb}. */

@@ -207,12 +207,12 @@ public final class MigrationStep {
         return index;
     }
 
-    /** Returns whether the migration must stop if two rows derive the same key. */
     /** Returns whether commands also run the function, as they do for an index and for {@link Table#convertedIn}. */
     boolean isRepeatedByCommands() {
         return index != null || target.firstVersion() == version;
     }
 
+    /** Returns whether the migration must stop if two rows derive the same key. */
     boolean refusesDuplicates() {
         return refusesDuplicates;
     }

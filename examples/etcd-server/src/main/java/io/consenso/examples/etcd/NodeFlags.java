@@ -19,6 +19,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -147,7 +148,7 @@ final class NodeFlags {
         require(
                 own == null || own.equals(peers.get(name)),
                 "--initial-advertise-peer-urls differs from the URL of " + name + " in --initial-cluster");
-        return peers;
+        return Collections.unmodifiableMap(peers);
     }
 
     Member member() {

@@ -58,7 +58,7 @@ class BlockedReplicaTest {
     private int applied;
     private int begun;
 
-    private enum Request {
+    enum Request {
         COMMAND,
         REJECTED_COMMAND,
         QUERY,

@@ -52,7 +52,7 @@ class WaitingRepliesTest {
     private Replica replica;
     private int answers;
 
-    private enum Request {
+    enum Request {
         COMMAND,
         QUERY
     }

@@ -3,6 +3,7 @@
 package io.consenso.coordination.service.internal.state;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -30,7 +31,7 @@ final class BarrierQueue extends WaitQueue {
         waiting.values().forEach(request -> settled.add(request.withToken(outcome)));
         waiting.clear();
         settled.forEach(this::settle);
-        return settled;
+        return Collections.unmodifiableList(settled);
     }
 
     @Override

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.file;
 
+import java.nio.file.OpenOption;
+
 /** The differences between operating systems in syncing and locking files. RocksDB handles them itself for its files. */
 public enum Platform {
     /** Linux, and any system that is not named here. Each sync and each write with {@code O_DSYNC} flushes the drive. */
@@ -38,6 +40,17 @@ public enum Platform {
         Platform former = current;
         current = next;
         return former;
+    }
+
+    /** Returns the option for {@code O_DIRECT}. It is found by name, because javac always warns about its class. */
+    public static OpenOption directIo() {
+        try {
+            return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                    .getField("DIRECT")
+                    .get(null);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the Java runtime needs the module jdk.unsupported", e);
+        }
     }
 
     public boolean flushesOnlyByForce() {

@@ -144,7 +144,7 @@ public final class RolloutSteps {
             order.subList(0, count).forEach(node -> drawn.add(() -> goBack(node)));
         }
         drawn.addAll(upgrades);
-        return drawn;
+        return Collections.unmodifiableList(drawn);
     }
 
     private void upgrade(List<SimulatedNode> some, String effect) {

@@ -6,6 +6,7 @@ import io.consenso.Addresses;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -93,7 +94,7 @@ public record NameServers(Path file, int port) implements SystemResolver.Source 
         domains.stream().filter(domain -> !domain.equals(".")).forEach(domain -> names.add(name + "." + domain));
         long dots = name.chars().filter(each -> each == '.').count();
         names.add(dots >= ndots ? 0 : names.size(), name);
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     @SuppressWarnings("JdkObsolete") // JNDI takes only a Hashtable

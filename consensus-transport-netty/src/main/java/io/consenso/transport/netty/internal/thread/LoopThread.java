@@ -54,6 +54,7 @@ public final class LoopThread extends FastThreadLocalThread implements LendingTh
     }
 
     /** Returns whether the current thread belongs to the event loop, even if it is lent at the moment. */
+    @SuppressWarnings("ReferenceEquality") // the same loop, not an equal one
     public static boolean isIn(EventExecutor loop) {
         return loop.inEventLoop() || (Thread.currentThread() instanceof LoopThread thread && thread.loop == loop);
     }

@@ -293,6 +293,7 @@ public final class SnapshotMap {
             return slots.length == 1 && slots[0] instanceof Leaf leaf ? leaf : this;
         }
 
+        @SuppressWarnings("ReferenceEquality") // an edition is only an identity
         private Node owned(Object current) {
             return edition == current ? this : new Node(current, bitmap, slots.clone());
         }

@@ -3,6 +3,7 @@
 package io.consenso.examples.kv.internal.server;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -53,7 +54,7 @@ public final class OddRequests {
             }
         }
         requests.add(oneOfLines("EXEC", "EXEC", "EXEC", "exec", "exec", "DISCARD", "EXEC x"));
-        return requests;
+        return Collections.unmodifiableList(requests);
     }
 
     private List<String> oneOfLines(String... lines) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,7 +129,7 @@ public final class OldTests {
                     test.name(), shortName(test.name()) + ": " + methods.size() + " methods run; " + objection.get());
         }
         taken.addAll(selected);
-        return selected;
+        return Collections.unmodifiableList(selected);
     }
 
     /** A suite must not find classes of modules that it does not have. */

@@ -5,6 +5,7 @@ package io.consenso.tests.processes.kv;
 import io.consenso.examples.LocalProcess;
 import io.consenso.tests.processes.cluster.ProcessCluster;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ final class NodeProcess extends LocalProcess {
         } catch (JedisException e) {
             return Map.of();
         }
-        return fields;
+        return Collections.unmodifiableMap(fields);
     }
 
     /** Returns how many lines of the log contain the text. */

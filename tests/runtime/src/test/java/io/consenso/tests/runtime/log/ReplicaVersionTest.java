@@ -91,6 +91,7 @@ class ReplicaVersionTest extends ReplicaTest {
 
     /** With seals, the leader also waits until each member has replayed its log. */
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void withoutSealsTheVersionDoesNotRiseWhileAMemberIsDown() {
         options.libraryVersion(3);
         theVersionDoesNotRiseWhileAMemberIsDown();

@@ -329,6 +329,7 @@ class ArchiveRestoreTest extends ReplicaTest {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void aStubIsAlsoNoticedIfTheSnapshotAtCloseIsTurnedOff() {
         options.snapshotOnClose(false);
         aStubOfASnapshotDoesNotReplaceTheLog();

@@ -307,6 +307,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void aStoppedMigrationEndsWithFinalReplies() {
         options.replyAfterSeal(true);
         deletingADuplicateContinuesTheMigration();

@@ -36,6 +36,7 @@ class HeapMigrationTest extends MigrationContract {
 
     @Test
     @Tag("slow")
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void aMigrationRunsInSemiActiveReplication() {
         style = Deciding::new;
         theMigrationSurvivesCrashesFailOversAndSnapshots();
@@ -44,6 +45,7 @@ class HeapMigrationTest extends MigrationContract {
 
     @Test
     @Tag("slow")
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void aMigrationRunsInPassiveReplication() {
         style = Primary::new;
         theMigrationSurvivesCrashesFailOversAndSnapshots();

@@ -144,6 +144,7 @@ class RocksMigrationTest extends MigrationContract {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void streamsContainTheProgress() {
         directoriesFrom = 9;
         theMigrationSurvivesCrashesFailOversAndSnapshots();

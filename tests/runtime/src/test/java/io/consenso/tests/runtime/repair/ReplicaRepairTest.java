@@ -346,12 +346,14 @@ class ReplicaRepairTest extends ReplicaTest {
     }
 
     /** For a planted bug, whose scenario runs without JUnit. */
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void noOtherVoteIsChosenInMultiPaxos() {
         protocol = Protocol.PAXOS;
         aMemberDoesNotCommitItsOwnEntryAtAnIndexThatADamagedPeerKnowsToBeCommitted();
     }
 
     /** For a planted bug, whose scenario runs without JUnit. */
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void laterVotesStayInMultiPaxos() {
         protocol = Protocol.PAXOS;
         entriesThatDoNotFollowTheSnapshotAreNeverApplied();

@@ -381,14 +381,15 @@ class ReplicaSnapshotTest extends ReplicaTest {
         assertThat(hooks(behind).restores).isEqualTo(1);
     }
 
-    /** Otherwise the entries between the two snapshots would be in neither the log nor a snapshot. */
     /** Without seals, nothing else holds the older snapshot back. */
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
     void withoutSealsASnapshotTakenHereNeverReplacesANewerOne() {
         options.libraryVersion(3);
         aSnapshotTakenHereNeverReplacesANewerOneFetchedMeanwhile();
     }
 
+    /** Otherwise the entries between the two snapshots would be in neither the log nor a snapshot. */
     @Test
     void aSnapshotTakenHereNeverReplacesANewerOneFetchedMeanwhile() {
         options.trailingEntries(0).snapshotEvery(20, 1 << 30, NEVER);

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.log.journal;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.consenso.storage.rocksdb.internal.file.Platform;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
 import java.io.Closeable;
@@ -37,8 +36,7 @@ final class SegmentFile implements Closeable {
         }
         try {
             if (Files.getFileStore(path).getBlockSize() <= Blocks.BYTES) {
-                return FileChannel.open(
-                        path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+                return FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, Platform.directIo());
             }
         } catch (UnsupportedOperationException | IOException e) {
             // The file system refuses O_DIRECT, like tmpfs before Linux 6.6. After any other error, the next call fails

@@ -12,6 +12,7 @@ import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
 import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -95,7 +96,7 @@ public final class CompactionAdvisor {
                 advice.add(new CompactionAdvice(log.group(), recent.after(), snapshotBytesMax(recent)));
             }
         }
-        return advice;
+        return Collections.unmodifiableList(advice);
     }
 
     private static long snapshotBytesMax(JournalIndex.Tail recent) {

@@ -189,7 +189,7 @@ public final class IdempotencyKeys implements ExpiringKeys {
     @Override
     public Search searchExpired(long timeMillis) {
         return new Search() {
-            /** No row of the {@link InsertionQueue} below this number has an expired key. */
+            // No row of the InsertionQueue below this number has an expired key.
             private long number;
 
             @Override

@@ -64,6 +64,7 @@ public final class IndexedBatch {
         expectsMigration = expects;
     }
 
+    @SuppressWarnings("ReferenceEquality") // a marker, which differs from an empty value
     public static boolean isDeletion(byte[] value) {
         return value == DELETION;
     }

@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.internal.state.rows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -136,7 +137,7 @@ public final class TombstoneRanges {
                 parts.add(remaining);
             }
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     /** Returns whether a tombstone range has not changed since it was returned. */

@@ -71,7 +71,7 @@ public final class MemoryStorage implements Storage {
         }
     }
 
-    private static final class MemoryLog implements Log {
+    static final class MemoryLog implements Log {
         private final NavigableMap<Long, Entry> entries = new TreeMap<>();
         private Optional<Bytes> hardState = Optional.empty();
         private LogPosition floor = LogPosition.ZERO;
