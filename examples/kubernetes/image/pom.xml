@@ -11,7 +11,7 @@
   <properties>
     <image.tag>${project.version}</image.tag>
     <image.architecture>amd64</image.architecture>
-    <image.java>java,-XX:SharedArchiveFile=/app/app.jsa,-XX:+ExitOnOutOfMemoryError,-cp,/app/app.jar</image.java>
+    <image.java>java,--enable-native-access=ALL-UNNAMED,-XX:SharedArchiveFile=/app/app.jsa,-XX:+ExitOnOutOfMemoryError,-cp,/app/app.jar</image.java>
   </properties>
 
   <build>
@@ -19,7 +19,7 @@
       <plugin>
         <groupId>com.google.cloud.tools</groupId>
         <artifactId>jib-maven-plugin</artifactId>
-        <version>3.5.2</version>
+        <version>3.5.4</version>
         <configuration>
           <from>
             <image>scratch</image>
