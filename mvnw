@@ -3,11 +3,12 @@
 # MVNW_REPOURL replaces the address of Maven Central.
 set -euo pipefail
 
-version=3.9.16
-sha512=831a8591fe20c8243b1dbe7d71e3244f31d1665b0804b2e825e38cbbe5ce0cafb8338851f90780735568773e0a6cd07bbec107cda0b896b008b861075358b6f6
+version=3.10.3
+sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
 wrapper=${MAVEN_USER_HOME:-$HOME/.m2}/wrapper
 mvn=$wrapper/apache-maven-$version/bin/mvn
 
+# pom.xml demands JDK 25. An older one passes here, because this script also builds applications on the oldest supported JDK.
 has_jdk() {
   local major
   major=$("${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p') || return 1
@@ -17,7 +18,7 @@ has_jdk() {
 has_maven() {
   local found
   found=$(mvn -v 2>/dev/null | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p') || return 1
-  [[ -n $found && $(printf '%s\n' 3.8.7 "$found" | sort -V | head -n 1) == 3.8.7 ]]
+  [[ -n $found && $(printf '%s\n' 3.10.0 "$found" | sort -V | head -n 1) == 3.10.0 ]]
 }
 
 install_packages() {
@@ -43,14 +44,14 @@ download_maven() {
 }
 
 packages=()
-has_jdk || packages+=(default-jdk-headless)
+has_jdk || packages+=(openjdk-25-jdk-headless)
 if has_maven; then
   mvn=mvn
 elif [[ ! -x $mvn ]] && ! command -v curl >/dev/null; then
   packages+=(curl ca-certificates)
 fi
 if ((${#packages[@]})) && ! { install_packages "${packages[@]}" && has_jdk; }; then
-  echo "mvnw: packages are missing: sudo apt-get install ${packages[*]} (or install any JDK from 17 on, and curl)" >&2
+  echo "mvnw: packages are missing: sudo apt-get install ${packages[*]} (or install any JDK from 25 on, and curl)" >&2
   exit 1
 fi
 [[ $mvn == mvn || -x $mvn ]] || download_maven

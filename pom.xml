@@ -76,6 +76,7 @@
     <consenso.git>${consenso.url}.git</consenso.git>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The build needs a newer JDK, but applications that embed the library may stay on this one. -->
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Surefire refers to it late; it must exist where JaCoCo does not set it. -->
     <argLine/>
@@ -99,41 +100,40 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <surefire.printSummary>false</surefire.printSummary>
 
-    <netty.version>4.2.18.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code needs a runtime at least as new as its compiler, so this stays in the oldest supported line. -->
     <protoc.version>3.25.9</protoc.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <!-- Do not update: from 1.10 on, jqwik adds a clause on its use to its guide and a message to the output of tests. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <jacoco.version>0.8.14</jacoco.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <assertj.version>3.27.7</assertj.version>
     <!-- That of AssertJ. -->
     <bytebuddy.version>1.18.3</bytebuddy.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <gson.version>2.15.0</gson.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jackson3.version>3.1.8</jackson3.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jedis.version>8.0.2</jedis.version>
-    <xz.version>1.12</xz.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <xz.version>1.13</xz.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <!-- The integrations are compiled against the oldest supported lines, and run on the newest ones too. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot.newest.version>4.2.0</spring-boot.newest.version>
+    <spring-boot.newest.version>4.2.1</spring-boot.newest.version>
     <!-- That of the oldest supported Spring Boot. The same jar runs on Spring Integration 7. -->
     <spring-integration.version>6.5.10</spring-integration.version>
-    <!-- The last version that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
   </properties>
 
@@ -472,10 +472,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
-            <failOnMissingSources>false</failOnMissingSources>
+            <protoc>${protoc.version}</protoc>
           </configuration>
           <executions>
             <execution>
@@ -490,7 +489,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -500,10 +499,11 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10.0,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
+                  <message>Build Consenso with JDK 25 or newer: set JAVA_HOME. Its jars also run on Java 17.</message>
                 </requireJavaVersion>
                 <dependencyConvergence/>
                 <requirePluginVersions/>
@@ -523,7 +523,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <!-- Users get POMs without a parent, properties, managed versions and dependencies of tests. -->
           <flattenMode>ossrh</flattenMode>
@@ -559,7 +559,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{argLine} ${test.jvm} -Dio.netty.leakDetection.level=paranoid</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -604,7 +604,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -618,7 +618,7 @@
         <!-- spotless:apply formats the code. .ci/run calls spotless:check. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -707,7 +707,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <id>require-named-tests</id>
@@ -842,15 +842,6 @@
           <version>${nullaway.version}</version>
         </dependency>
       </dependencies>
-    </profile>
-    <profile>
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <errorprone.version>2.52.0</errorprone.version>
-      </properties>
     </profile>
     <profile>
       <!-- For ./release: adds Javadoc and the archive to the phase package. -->

@@ -20,7 +20,7 @@
     <!-- No other module is built at the same time. -->
     <forkCount>2</forkCount>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
   </properties>
 
   <dependencies>

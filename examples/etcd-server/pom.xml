@@ -38,7 +38,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.7.2-android</version>
+        <version>33.8.0-android</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
@@ -48,7 +48,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.51.0</version>
+        <version>${errorprone.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

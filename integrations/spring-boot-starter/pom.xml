@@ -263,8 +263,8 @@
       </activation>
       <properties>
         <spring-boot.version>${spring-boot.newest.version}</spring-boot.version>
-        <micrometer.version>1.18.0</micrometer.version>
-        <logback.version>1.6.6</logback.version>
+        <micrometer.version>1.18.1</micrometer.version>
+        <logback.version>1.6.8</logback.version>
         <flatten.skip>true</flatten.skip>
         <hidden.from.tests>none:none</hidden.from.tests>
       </properties>

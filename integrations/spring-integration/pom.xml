@@ -111,7 +111,7 @@
         </property>
       </activation>
       <properties>
-        <spring-integration.version>7.2.0</spring-integration.version>
+        <spring-integration.version>7.2.1</spring-integration.version>
         <flatten.skip>true</flatten.skip>
       </properties>
       <build>

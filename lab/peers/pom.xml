@@ -18,11 +18,11 @@
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
-    <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
+    <jgroups-raft.version>1.1.6.Final</jgroups-raft.version>
     <aeron-cluster.version>1.51.0</aeron-cluster.version>
     <sofa-jraft.version>1.4.1</sofa-jraft.version>
     <microraft.version>0.9</microraft.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <!-- The rules are for the dependencies of the library. -->
     <enforcer.skip>true</enforcer.skip>
     <!-- The versions that SOFAJRaft declares. -->

@@ -132,15 +132,19 @@ from_conda() {
   echo "$prefix"
 }
 
+require_node() {
+  local version
+  version=$(node --version 2>/dev/null) && command -v npm >/dev/null && [[ $version =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)) ||
+    { echo "needs Node.js 26 or newer, with npm" >&2; return 1; }
+}
+
 # in_browser NAME SCRIPT PACKAGE...: changes to lab/target/NAME, and puts a script of lab/src/test/js there, with Playwright
 # and these packages of npm.
 in_browser() {
-  if ! command -v chromium >/dev/null || ! command -v npm >/dev/null; then
-    echo "needs Chromium and Node.js 20; on Debian: sudo apt-get install chromium npm" >&2
-    return 1
-  fi
+  require_node || return 1
+  command -v chromium >/dev/null || { echo "needs Chromium; on Debian: sudo apt-get install chromium" >&2; return 1; }
   mkdir -p "$root/lab/target/$1" && cd "$root/lab/target/$1" && cp "$root/lab/src/test/js/$2" . &&
-    npm install --prefix . --silent --no-audit --ignore-scripts playwright-core@1.64.1 "${@:3}"
+    npm install --prefix . --silent --no-audit --ignore-scripts playwright-core@1.66.1 "${@:3}"
 }
 
 # jdk MAJOR: prints the home of such a JDK. Takes it from conda-forge if none is installed.
