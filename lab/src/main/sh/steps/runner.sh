@@ -159,7 +159,9 @@ end_step() {
 # execute SECONDS COMMAND: runs it in a process group of its own, and leaves none of its processes. Sets $status to its
 # exit code, or to "timeout". A shell ignores set -e in all that a condition calls, so never call this from one.
 execute() {
-  local began=$SECONDS
+  local began=$SECONDS is_interrupted=false
+  # An exit must wait until both process groups are known, or it would leave one running.
+  trap 'is_interrupted=true' INT TERM HUP
   set -m
   # With CI, tests fail instead of being skipped if a program is missing.
   (set +m; export CI=true; eval "$2") </dev/null 7>&- &
@@ -168,6 +170,8 @@ execute() {
   watchdog=$!
   disown "$watchdog"
   set +m
+  trap 'exit 130' INT TERM HUP
+  ! $is_interrupted || exit 130
   status=0
   wait "$group" || status=$?
   ((SECONDS - began < $1)) || status=timeout
