@@ -48,9 +48,9 @@ built() {
   "$@"
 }
 
-# The codecs inspect classes of the JDK, which differ between its versions. Only the tests run on that JDK.
-codecs_on_newest_jdk() {
-  all_tests tests/codecs/ -Djvm="$(jdk "$newest_jdk")/bin/java"
+# on_oldest_jdk PATTERN EXCLUDED-TAGS: only the tests run on that JDK, because the build needs a newer one.
+on_oldest_jdk() {
+  all_tests "$1" -DexcludedGroups="$2" -Dconsenso.seeds.percent=10 -Djvm="$(jdk "$(supported JDK oldest)")/bin/java"
 }
 
 trial_release() {

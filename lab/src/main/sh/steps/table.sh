@@ -30,8 +30,11 @@ step soak    packaging-boot-control 480 -                     built verdict lab/
 step soak    packaging-shedlock     360 -                     built all_tests integrations/shedlock/ -Doldest-shedlock
 step soak    packaging-gradle       600 $signing,$jdks,gradle released lab/check new-project --release=lab/target/release gradle
 step soak    packaging-clone        600 $jdks,gradle          lab/check new-project --clone maven gradle
-step soak    packaging-codecs       240 $jdks                 codecs_on_newest_jdk
 step soak    packaging-page         300 chromium,npm,openssl  lab/check page
+
+# The codecs inspect classes of the JDK, and the library maps files and creates threads in another way on an old one.
+step release oldest-jdk-library   300 $jdks,cc,openssl on_oldest_jdk 'cli/|consensus-' slow,process,long
+step release oldest-jdk-embedding 300 $jdks,openssl    on_oldest_jdk 'tests/codecs/|tests/processes/.*/embedding/' long
 
 step release old-tests-modules 420 $servers lab/check old-tests --part=modules "$last_release"
 step release old-tests-groups  420 $servers lab/check old-tests --part=groups "$last_release"
