@@ -20,7 +20,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{- define "consenso.guard" -}}
-java -XX:SharedArchiveFile=/app/app.jsa -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx32m -cp /app/app.jar io.consenso.kubernetes.RolloutGuard
+java --enable-native-access=ALL-UNNAMED -XX:SharedArchiveFile=/app/app.jsa -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx32m -cp /app/app.jar io.consenso.kubernetes.RolloutGuard
 {{- end }}
 
 {{- define "consenso.podTemplateHash" -}}
