@@ -83,8 +83,8 @@ copy_block() {
 local_repository() {
   local version pom module name folder
   version=$(property revision)
-  for pom in "$root"/{bom,consensus-*,integrations/*}/.flattened-pom.xml; do
-    module=${pom%/*}
+  for pom in "$root"/{bom,consensus-*,integrations/*}/target/.flattened-pom.xml; do
+    module=${pom%/target/*}
     name=${module##*/}
     name=consensus-${name#consensus-}
     folder=$1/repository/io/consenso/$name/$version
@@ -132,10 +132,12 @@ from_conda() {
   echo "$prefix"
 }
 
+# Prefers the Node.js of install-programs, which exists only if that of the system was missing or too old.
 require_node() {
-  local version
+  local version own
+  ! own=$(may_install=false from_conda nodejs=26) || export PATH=$own/bin:$PATH
   version=$(node --version 2>/dev/null) && command -v npm >/dev/null && [[ $version =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)) ||
-    { echo "needs Node.js 26 or newer, with npm" >&2; return 1; }
+    { echo "needs Node.js 26 or newer with npm: lab/src/main/sh/install-programs npm" >&2; return 1; }
 }
 
 # in_browser NAME SCRIPT PACKAGE...: changes to lab/target/NAME, and puts a script of lab/src/test/js there, with Playwright

@@ -63,8 +63,4 @@ export function writeJavadoc(root, work, out, types) {
   writeFileSync(join(work, 'javadoc.txt'), options.map(option => JSON.stringify(option)).join('\n'));
   const tool = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javadoc') : 'javadoc';
   execFileSync(tool, ['-J-XX:TieredStopAtLevel=1', '-J-XX:+UseSerialGC', `@${join(work, 'javadoc.txt')}`], {stdio: 'inherit'});
-
-  // The style sheet of JDK 17 imports fonts that the tool does not write.
-  const style = join(out, 'stylesheet.css');
-  if (existsSync(style) && !existsSync(join(out, 'resources/fonts'))) writeFileSync(style, read(style).replace(/^@import .*/m, ''));
 }

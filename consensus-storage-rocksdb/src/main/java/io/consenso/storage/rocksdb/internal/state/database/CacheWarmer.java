@@ -64,7 +64,7 @@ public final class CacheWarmer {
     }
 
     /** Returns the value of a key, or null if it has none or a very large one. */
-    @SuppressWarnings("ReferenceEquality") // a marker, which no value is
+    @SuppressWarnings("ReferenceEquality") // TOO_LARGE is a marker, not a value
     public byte @Nullable [] get(String family, byte[] key) {
         FamilyRead<Optional<byte[]>> get =
                 handle -> Optional.ofNullable(cached.getLatest(handle, key, () -> fetch(handle, key)));
