@@ -22,7 +22,8 @@
     <aeron-cluster.version>1.51.0</aeron-cluster.version>
     <sofa-jraft.version>1.4.1</sofa-jraft.version>
     <microraft.version>0.9</microraft.version>
-    <ratis.version>3.3.1</ratis.version>
+    <!-- Maven could not resolve ratis-metrics-default of 3.3.1. -->
+    <ratis.version>3.3.0</ratis.version>
     <!-- The rules are for the dependencies of the library. -->
     <enforcer.skip>true</enforcer.skip>
     <!-- The versions that SOFAJRaft declares. -->
