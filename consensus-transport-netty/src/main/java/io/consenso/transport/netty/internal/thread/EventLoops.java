@@ -40,6 +40,7 @@ public record EventLoops(
     public static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
         // Static fields of Netty hold exceptions, whose stacks would keep the classes of the first caller in memory.
         return Surroundings.library().createApart(() -> {
+            NettyJfrEvents.turnOffIfUnloadable();
             var unused = ImmediateEventExecutor.INSTANCE;
             return startBest(threads, polling, factory);
         });

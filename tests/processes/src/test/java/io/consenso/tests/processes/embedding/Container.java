@@ -3,6 +3,7 @@
 package io.consenso.tests.processes.embedding;
 
 import io.consenso.spi.Host;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.File;
 import java.io.IOException;
@@ -63,8 +64,8 @@ final class Container {
                 neighbour.close();
             }
             case LIBRARY -> {
-                // Netty keeps the stack of its first user.
-                var unused = ImmediateEventExecutor.INSTANCE;
+                // Netty keeps the stack of its first user, in the executor and, without Unsafe, for the allocators.
+                var unused = List.of(ImmediateEventExecutor.INSTANCE, UnpooledByteBufAllocator.DEFAULT);
                 requireCollected(deploy(contents, directory));
             }
             case DEPENDENCIES -> {
@@ -75,6 +76,7 @@ final class Container {
             }
         }
         requireEnded(before);
+        require(System.getProperty("io.netty.jfr.enabled") == null, "a system property remains");
     }
 
     private static void requireEnded(Set<Thread> before) throws InterruptedException {

@@ -108,7 +108,10 @@ class OwnJvmTest {
     }
 
     private void assertNothingRemains(Container.Contents contents) throws Exception {
-        assertThat(run(0, Container.class, contents.name(), directory.toString()))
+        List<String> java = new ArrayList<>(java(System.getProperty("java.home"), "-XX:ActiveProcessorCount=1"));
+        // JDK 25 refers softly to the last record classes that it has linked. This clears what scarce memory would.
+        java.add("-XX:SoftRefLRUPolicyMSPerMB=0");
+        assertThat(run(java, 0, Container.class, contents.name(), directory.toString()))
                 .contains("raft 100, paxos 100, large 100");
     }
 
