@@ -65,7 +65,8 @@ class RedisClusterTest {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        nodes = new ClusterNodes(data, "--partitions=" + SLOTS.partitions(), "--copies=2");
+        // The tests send requests to the leader of a key, so a pause of this JVM must not cause an election.
+        nodes = new ClusterNodes(data, "--partitions=" + SLOTS.partitions(), "--copies=2", "--election-timeout-ms=5s");
         nodes.startAll();
         jedis = RedisClusterClient.create(new HostAndPort(HOST, nodes.port("a")));
     }

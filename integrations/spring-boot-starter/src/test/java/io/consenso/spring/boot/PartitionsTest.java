@@ -171,7 +171,10 @@ class PartitionsTest {
         Partitions carts =
                 BeanFactoryAnnotationUtils.qualifiedBeanOfType(app.getBeanFactory(), Partitions.class, "carts");
 
-        assertThat(Apps.isReady(app)).as(() -> report(app).toString()).isTrue();
+        assertThat(List.of(orders.health(), carts.health())).allMatch(health -> health.isReady());
+        // The group has three members, so any long pause of the JVM makes it unready for one election.
+        Apps.eventually(() ->
+                assertThat(Apps.isReady(app)).as(() -> report(app).toString()).isTrue());
         assertThat(orders.of("customer-7").propose(Bytes.ofLong(2)).join()).isEqualTo(Bytes.ofLong(2));
         assertThat(carts.of("customer-7").propose(Bytes.ofLong(3)).join()).isEqualTo(Bytes.ofLong(3));
         assertThat(Apps.add(app, 4)).isEqualTo(4);
