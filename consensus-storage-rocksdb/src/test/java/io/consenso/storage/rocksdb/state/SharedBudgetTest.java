@@ -72,6 +72,15 @@ class SharedBudgetTest {
         return storage.stateDirectory("g").orElseThrow().resolve("live-" + number);
     }
 
+    private ScriptedMachine openWithoutCompactions(Table<?, ?>... tables) throws IOException {
+        return open(new ScriptedMachine(tables) {
+            @Override
+            protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+                options.setDisableAutoCompactions(true);
+            }
+        });
+    }
+
     private ScriptedMachine open(ScriptedMachine machine) throws IOException {
         machine.open(live(opened.size()));
         opened.add(machine);
@@ -143,13 +152,8 @@ class SharedBudgetTest {
         List<Table<Bytes, Bytes>> tables = IntStream.range(0, 32)
                 .mapToObj(i -> Table.of("t" + i, Codec.BYTES, Codec.BYTES))
                 .toList();
-        ScriptedMachine machine = open(new ScriptedMachine(tables.toArray(Table<?, ?>[]::new)) {
-            // RocksDB rewrites a file of the last level once, at a time that depends on its version.
-            @Override
-            protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
-                options.setDisableAutoCompactions(true);
-            }
-        });
+        // RocksDB rewrites a file of the last level once, at a time that depends on its version.
+        ScriptedMachine machine = openWithoutCompactions(tables.toArray(Table<?, ?>[]::new));
         for (int round = 0; round < 10; round++) {
             tables.forEach(table -> write(machine, table, 2));
         }
@@ -163,12 +167,7 @@ class SharedBudgetTest {
     @Test
     void theFilesOfOneMachineLowerTheLimitOfAnother() throws IOException {
         for (int number = 0; number < 2; number++) {
-            ScriptedMachine machine = open(new ScriptedMachine(A) {
-                @Override
-                protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
-                    options.setDisableAutoCompactions(true);
-                }
-            });
+            ScriptedMachine machine = openWithoutCompactions(A);
             assertThat(fileLimit(0)).isEqualTo("max_open_files=512");
             for (int i = 0; i < 16; i++) {
                 machine.run(tables -> tables.put(A, "k", "v"));
