@@ -3,6 +3,8 @@ scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 root=${scripts%/lab/src/main/sh}
 # What must survive mvn clean: the released builds, and the results of the release check and the soak.
 cache=$root/lab/.cache
+# The oldest release of Node.js that the site and the check of the page accept.
+node_major=26
 # install-programs fills this directory.
 [[ :$PATH: == *":$root/lab/target/tools/bin:"* ]] || export PATH=$PATH:$root/lab/target/tools/bin
 
@@ -135,9 +137,9 @@ from_conda() {
 # Prefers the Node.js of install-programs, which exists only if that of the system was missing or too old.
 require_node() {
   local version own
-  ! own=$(may_install=false from_conda nodejs=26) || export PATH=$own/bin:$PATH
-  version=$(node --version 2>/dev/null) && command -v npm >/dev/null && [[ $version =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)) ||
-    { echo "needs Node.js 26 or newer with npm: lab/src/main/sh/install-programs npm" >&2; return 1; }
+  ! own=$(may_install=false from_conda "nodejs=$node_major") || export PATH=$own/bin:$PATH
+  version=$(node --version 2>/dev/null) && command -v npm >/dev/null && [[ $version =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= node_major)) ||
+    { echo "needs Node.js $node_major or newer with npm: lab/src/main/sh/install-programs npm" >&2; return 1; }
 }
 
 # in_browser NAME SCRIPT PACKAGE...: changes to lab/target/NAME, and puts a script of lab/src/test/js there, with Playwright
