@@ -35,6 +35,7 @@ step soak    packaging-page         300 chromium,npm,openssl  lab/check page
 # The codecs inspect classes of the JDK, and the library maps files and creates threads in another way on an old one.
 step release oldest-jdk-library   300 $jdks,cc,openssl on_oldest_jdk 'cli/|consensus-' slow,process,long
 step release oldest-jdk-embedding 300 $jdks,openssl    on_oldest_jdk 'tests/codecs/|tests/processes/.*/embedding/' long
+step release oldest-jdk-own-jvm   300 $jdks,openssl    on_oldest_jdk 'tests/processes/.*/embedding/OwnJvmTest' '!long'
 
 step release old-tests-modules 420 $servers lab/check old-tests --part=modules "$last_release"
 step release old-tests-groups  420 $servers lab/check old-tests --part=groups "$last_release"

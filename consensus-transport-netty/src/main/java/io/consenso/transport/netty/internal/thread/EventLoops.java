@@ -4,6 +4,7 @@ package io.consenso.transport.netty.internal.thread;
 
 import io.consenso.internal.memory.DirectMemory;
 import io.consenso.spi.Surroundings;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -42,6 +43,8 @@ public record EventLoops(
         return Surroundings.library().createApart(() -> {
             NettyJfrEvents.turnOffIfUnloadable();
             var unused = ImmediateEventExecutor.INSTANCE;
+            // The allocator may add a listener to JFR, with which JDK 17 keeps the class loaders of the calling stack.
+            var unusedAllocator = ByteBufAllocator.DEFAULT;
             return startBest(threads, polling, factory);
         });
     }

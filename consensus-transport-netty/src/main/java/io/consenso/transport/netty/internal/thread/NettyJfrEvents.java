@@ -38,6 +38,7 @@ final class NettyJfrEvents {
     private static void initializeWithoutEvents() {
         System.setProperty(ENABLED, "false");
         try {
+            // Initializing any allocator makes Netty read the property.
             var unused = UnpooledByteBufAllocator.DEFAULT;
         } finally {
             System.clearProperty(ENABLED);

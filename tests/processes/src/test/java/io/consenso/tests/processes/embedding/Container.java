@@ -3,7 +3,7 @@
 package io.consenso.tests.processes.embedding;
 
 import io.consenso.spi.Host;
-import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.File;
 import java.io.IOException;
@@ -64,8 +64,8 @@ final class Container {
                 neighbour.close();
             }
             case LIBRARY -> {
-                // Netty keeps the stack of its first user, in the executor and, without Unsafe, for the allocators.
-                var unused = List.of(ImmediateEventExecutor.INSTANCE, UnpooledByteBufAllocator.DEFAULT);
+                // Netty keeps the stack of its first user, both of the executor and of the allocator.
+                var unused = List.of(ImmediateEventExecutor.INSTANCE, ByteBufAllocator.DEFAULT);
                 requireCollected(deploy(contents, directory));
             }
             case DEPENDENCIES -> {
