@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty.internal.dns;
 
+import io.consenso.transport.netty.internal.thread.NettyJfrEvents;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,8 @@ record HostsFile(Path file) implements SystemResolver.Source {
 
     /** Returns the IP address that this text contains, if any. Never looks a name up. */
     static Optional<InetAddress> address(String name, String text) {
+        // An application may look a name up before it binds a transport.
+        NettyJfrEvents.turnOffIfUnloadable();
         // The bytes would lack the zone of an address such as fe80::1%eth0. The JDK resolves such a name.
         byte[] bytes = text.contains("%") ? null : NetUtil.createByteArrayFromIpAddressString(text);
         try {

@@ -11,19 +11,26 @@ import io.netty.buffer.UnpooledByteBufAllocator;
  * there until a recording begins. If an application brings its own Netty into an application server, each redeployment
  * would therefore leave all classes of that application in memory.
  */
-final class NettyJfrEvents {
+public final class NettyJfrEvents {
     /** Netty reads this system property once, at its first use. */
     private static final String ENABLED = "io.netty.jfr.enabled";
+
+    private static boolean hasRun;
 
     private NettyJfrEvents() {}
 
     /**
      * Initializes Netty without these events, unless the system class loader has loaded it, which is never unloaded.
-     * Has no effect if the user has set the property, or if Netty is already in use.
+     * Has no effect if the user has set the property, or if Netty is already in use. So call it wherever the library may
+     * use Netty first.
      */
-    static void turnOffIfUnloadable() {
+    public static void turnOffIfUnloadable() {
         // All class loaders share a string literal, so this lock also excludes the other applications of the JVM.
         synchronized (ENABLED) {
+            if (hasRun) {
+                return;
+            }
+            hasRun = true;
             try {
                 ClassLoader loader = UnpooledByteBufAllocator.class.getClassLoader();
                 if (!ClassLoader.getSystemClassLoader().equals(loader) && System.getProperty(ENABLED) == null) {

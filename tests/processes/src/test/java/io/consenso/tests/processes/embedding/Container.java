@@ -8,6 +8,7 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.net.InetSocketAddress;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -45,10 +46,11 @@ final class Container {
 
     private record Own(String value) {}
 
-    /** Takes the contents, and a directory for the data. */
+    /** Takes the contents, a directory for the data, and the names that the application looks up before it starts. */
     public static void main(String[] args) throws Exception {
         Contents contents = Contents.valueOf(args[0]);
         Path directory = Path.of(args[1]);
+        List<String> names = List.of(args).subList(2, args.length);
         // This also starts the JDK's thread for processes, which RocksDB would start. It lives for a minute.
         Process certificates = new ProcessBuilder(
                         "../../examples/certificates", directory.resolve("tls").toString(), "a", "b", "c", "admin")
@@ -60,17 +62,18 @@ final class Container {
             case APPLICATION -> {
                 Host.Lane neighbour = Host.system().lane("another application, which keeps the threads alive");
                 neighbour.after(Long.MAX_VALUE, () -> {});
-                requireCollected(deploy(contents, directory));
+                requireCollected(deploy(contents, directory, names));
                 neighbour.close();
             }
             case LIBRARY -> {
                 // Netty keeps the stack of its first user, both of the executor and of the allocator.
                 var unused = List.of(ImmediateEventExecutor.INSTANCE, ByteBufAllocator.DEFAULT);
-                requireCollected(deploy(contents, directory));
+                requireCollected(deploy(contents, directory, names));
             }
             case DEPENDENCIES -> {
                 // Netty leaves objects in each thread that calls it.
-                FutureTask<WeakReference<ClassLoader>> deployment = new FutureTask<>(() -> deploy(contents, directory));
+                FutureTask<WeakReference<ClassLoader>> deployment =
+                        new FutureTask<>(() -> deploy(contents, directory, names));
                 new Thread(deployment).start();
                 requireCollected(deployment.get());
             }
@@ -89,13 +92,17 @@ final class Container {
         }
     }
 
-    private static WeakReference<ClassLoader> deploy(Contents contents, Path directory) throws Exception {
+    private static WeakReference<ClassLoader> deploy(Contents contents, Path directory, List<String> names)
+            throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         Path data = directory.resolve("data");
         try (URLClassLoader loader = new OwnFirst(contents)) {
             thread.setContextClassLoader(loader);
             CONTEXT.set(loader);
+            for (String name : names) {
+                lookUp(loader, name);
+            }
             String[] args = {data.toString(), directory.resolve("tls").toString()};
             loader.loadClass("io.consenso.tests.processes.embedding.ThreeReplicas")
                     .getMethod("main", String[].class)
@@ -106,6 +113,12 @@ final class Container {
             CONTEXT.remove();
             thread.setContextClassLoader(before);
         }
+    }
+
+    private static void lookUp(ClassLoader loader, String name) throws ReflectiveOperationException {
+        Class<?> resolver = loader.loadClass("io.consenso.transport.netty.Resolver");
+        resolver.getMethod("resolve", InetSocketAddress.class)
+                .invoke(resolver.getField("SYSTEM").get(null), InetSocketAddress.createUnresolved(name, 0));
     }
 
     /** Only Linux shows them. */

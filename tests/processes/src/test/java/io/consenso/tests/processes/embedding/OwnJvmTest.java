@@ -39,6 +39,12 @@ class OwnJvmTest {
 
     @Test
     @Tag("long")
+    void nothingRemainsOfAnApplicationThatLooksANameUpBeforeItBinds() throws Exception {
+        assertNothingRemains(Container.Contents.DEPENDENCIES, "localhost");
+    }
+
+    @Test
+    @Tag("long")
     void nothingRemainsOfAnApplicationThatContainsOnlyTheLibrary() throws Exception {
         assertNothingRemains(Container.Contents.LIBRARY);
     }
@@ -107,11 +113,13 @@ class OwnJvmTest {
         return List.of(Path.of(home, "bin", "java").toString(), option);
     }
 
-    private void assertNothingRemains(Container.Contents contents) throws Exception {
+    private void assertNothingRemains(Container.Contents contents, String... names) throws Exception {
         List<String> java = new ArrayList<>(java(System.getProperty("java.home"), "-XX:ActiveProcessorCount=1"));
         // JDK 25 refers softly to the last record classes that it has linked. This clears what scarce memory would.
         java.add("-XX:SoftRefLRUPolicyMSPerMB=0");
-        assertThat(run(java, 0, Container.class, contents.name(), directory.toString()))
+        List<String> args = new ArrayList<>(List.of(contents.name(), directory.toString()));
+        args.addAll(List.of(names));
+        assertThat(run(java, 0, Container.class, args.toArray(String[]::new)))
                 .contains("raft 100, paxos 100, large 100");
     }
 
