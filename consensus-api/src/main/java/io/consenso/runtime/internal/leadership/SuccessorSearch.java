@@ -8,6 +8,7 @@ import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.PeerStorages;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.FrameRouter;
@@ -193,10 +194,7 @@ final class SuccessorSearch {
     }
 
     private void offer() {
-        Role role = loop.progress().role();
-        boolean mayLead = (role == Role.FOLLOWER || role == Role.CANDIDATE)
-                && log.stored().peers().isListed();
-        if (!isOffered && mayLead && supporters.contains(self) && hasQuorum()) {
+        if (!isOffered && mayLead() && supporters.contains(self) && hasQuorum()) {
             noteOffer();
             Succession offer = round.toBuilder().setStep(Step.OFFER).build();
             Set<PeerId> receivers = otherVoters();
@@ -204,6 +202,16 @@ final class SuccessorSearch {
             leader().ifPresent(receivers::add);
             receivers.forEach(peer -> send(peer, offer));
         }
+    }
+
+    /**
+     * Returns whether this replica could be elected. A voter remains a follower until its removal is committed, and may be
+     * the only candidate, because the voters that stay may lack that entry.
+     */
+    private boolean mayLead() {
+        Role role = loop.progress().role();
+        PeerStorages peers = log.stored().peers();
+        return (role == Role.FOLLOWER || role == Role.CANDIDATE) && (peers.isListed() || !peers.isMember(self));
     }
 
     private void noteOffer() {
