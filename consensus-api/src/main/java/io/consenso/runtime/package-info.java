@@ -36,7 +36,7 @@
  *   <li>Netty's {@code globalEventExecutor} thread: one second.
  *   <li>Netty's objects in each thread that has called it, with Netty's class loader: as long as that thread.
  *   <li>If only Netty is in a shared class loader, the classes that used it first: as long as Netty's class loader.
- *   <li>If you use your own copy of Netty before the first transport does, its listener for the JDK Flight Recorder,
+ *   <li>If you use your own copy of Netty before Consenso does, its listener for the JDK Flight Recorder,
  *       with Netty's class loader: until a recording begins. {@code -Dio.netty.jfr.enabled=false} prevents that.
  *   <li>The last record classes whose {@code equals}, {@code hashCode} or {@code toString} was linked: until that
  *       happens for others, or on JDK 25 until memory is scarce.

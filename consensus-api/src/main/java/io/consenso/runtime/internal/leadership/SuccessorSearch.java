@@ -205,7 +205,8 @@ final class SuccessorSearch {
     }
 
     /**
-     * Returns whether this replica could be elected. A voter remains a follower until its removal is committed, and may be
+     * Returns whether this replica could be elected. If the members have its name, its storage must be the one that counts.
+     * If they lack it, this may be a Raft voter whose removal is not committed. That voter is still a follower, and may be
      * the only candidate, because the voters that stay may lack that entry.
      */
     private boolean mayLead() {
