@@ -598,6 +598,11 @@
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.5.0</version>
+        <configuration>
+          <!-- To see whether a jar is up to date, the plugin walks every directory of resources. That of the licence is the
+               whole checkout, and the walk fails if another module deletes a directory meanwhile. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
         <executions>
           <execution>
             <id>sources</id>
