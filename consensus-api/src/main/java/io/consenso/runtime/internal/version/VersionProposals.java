@@ -117,13 +117,26 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
 
     @Override
     protected State state() {
-        if (!requests.isEmpty() || (loop.isLeader() && versions.awaitsReplay())) {
+        if (!requests.isEmpty() || (loop.isLeader() && (versions.awaitsReplay() || isRiseHeld()))) {
             return State.BUSY;
         }
         boolean isStored = stored.version().includes(apply.version())
                 && stored.groupId() == loop.context().identity().groupId();
         // An idle task sets no flags.
         return isStored && !waitsForOperator() && (!loop.isLeader() || isUpToDate) ? State.IDLE : State.WATCHING;
+    }
+
+    /**
+     * Returns whether the ceiling allows a higher version, but this leader cannot log it now. The group must then wake up,
+     * because the leader may need a new comparison of the clocks, which it does not make while it sleeps.
+     */
+    private boolean isRiseHeld() {
+        return ceiling != null
+                && !isUpToDate
+                && !apply.version()
+                        .includes(loop.context()
+                                .version()
+                                .common(ceiling.limit(loop.context().group())));
     }
 
     @Override

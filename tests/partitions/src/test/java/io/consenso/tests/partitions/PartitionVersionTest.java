@@ -95,6 +95,16 @@ class PartitionVersionTest extends PartitionedTest {
                 .call(() -> copy.admin().raiseVersion()));
     }
 
+    /** The leaders must compare the clocks again before they log anything. */
+    @Test
+    void partitionsThatHaveSleptForLongRiseWithoutACommand() {
+        found();
+        restart(NEW, 1, 2, 3);
+        cluster.run(Duration.ofMinutes(11).toMillis());
+        restart(NEW, 4);
+        assertVersion(NEW);
+    }
+
     @Test
     void theWayBackStaysOpenUntilTheLastNodeIsUpgraded() {
         found();
