@@ -101,8 +101,17 @@ final class MembershipReconciler {
         return first(peers, peerHealth::isAhead)
                 .map(peer -> Step.Wait.expected(peer + " knows newer members; "
                         + (wanted.contains(now.self())
-                                ? "this replica waits for them"
+                                ? "this replica waits for them" + ownProblem()
                                 : "stop this process if it is not wanted")));
+    }
+
+    /** The problem may keep this replica from ever learning the members, as damage does that no peer can repair. */
+    private String ownProblem() {
+        return now.own()
+                .health()
+                .problem()
+                .map(problem -> ", and is not ready (" + problem + ")")
+                .orElse("");
     }
 
     private Optional<Step> lackOfMajority() {
