@@ -407,7 +407,12 @@ public final class MigrationTurn extends LoopTask {
 
     @Override
     protected State state() {
-        return isActive() || (loop.isLeader() && migrations.isDue()) ? State.WATCHING : State.IDLE;
+        boolean isDue = loop.isLeader() && migrations.isDue();
+        if (isDue && !entries.mayAppend(EntryKind.MIGRATION)) {
+            // The leader may need a new comparison of the members' clocks, which it does not make while it sleeps.
+            return State.BUSY;
+        }
+        return isActive() || isDue ? State.WATCHING : State.IDLE;
     }
 
     @Override

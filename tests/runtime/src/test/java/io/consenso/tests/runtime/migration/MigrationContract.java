@@ -376,6 +376,27 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         assertJobs(2);
     }
 
+    /** After the jump, the leader must compare the clocks again before it logs anything. */
+    @Test
+    void aStoppedMigrationIsRetriedAfterTheClocksJumpInItsSleep() {
+        options.sleepAfter(Duration.ofSeconds(1));
+        startOld(3, 1);
+        faulty.addAll(cluster.peers());
+        PeerId leader = upgrade(2);
+        runUntil(() -> problem(leader).isPresent());
+        run(45_000);
+        long frames = simulation.network().delivered();
+        run(2_000);
+        assertThat(simulation.network().delivered()).as("the group sleeps").isEqualTo(frames);
+
+        cluster.peers().forEach(peer -> node(peer).clock().stepWall(Duration.ofSeconds(30)));
+        faulty.clear();
+        run(60_000);
+
+        assertThat(version(leader)).isEqualTo(2);
+        assertJobs(2);
+    }
+
     @Test
     void anErrorOfAStepHaltsNoReplica() {
         startOld(1, 1);
