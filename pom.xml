@@ -599,8 +599,8 @@
         <artifactId>maven-source-plugin</artifactId>
         <version>3.5.0</version>
         <configuration>
-          <!-- To see whether a jar is up to date, the plugin walks every directory of resources. That of the licence is the
-               whole checkout, and the walk fails if another module deletes a directory meanwhile. -->
+          <!-- Skips the check whether a jar is up to date, which walks every resource directory. LICENSE comes from the root
+               of the checkout, so that walk fails if another module deletes a directory meanwhile. -->
           <forceCreation>true</forceCreation>
         </configuration>
         <executions>

@@ -105,7 +105,7 @@ final class MembershipReconciler {
                                 : "stop this process if it is not wanted")));
     }
 
-    /** The problem may keep this replica from ever learning the members, as damage does that no peer can repair. */
+    /** Returns a clause with the problem of this replica, if any. With lasting damage, it never learns the newer members. */
     private String ownProblem() {
         return now.own()
                 .health()

@@ -117,7 +117,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
 
     @Override
     protected State state() {
-        if (!requests.isEmpty() || (loop.isLeader() && (versions.awaitsReplay() || isRiseHeld()))) {
+        if (!requests.isEmpty() || (loop.isLeader() && (versions.awaitsReplay() || isRiseBlocked()))) {
             return State.BUSY;
         }
         boolean isStored = stored.version().includes(apply.version())
@@ -128,9 +128,9 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
 
     /**
      * Returns whether the ceiling allows a higher version, but this leader cannot log it now. The group must then wake up,
-     * because the leader may need a new comparison of the clocks, which it does not make while it sleeps.
+     * because the leader may need a new comparison of the members' clocks, which it does not make while it sleeps.
      */
-    private boolean isRiseHeld() {
+    private boolean isRiseBlocked() {
         return ceiling != null
                 && !isUpToDate
                 && !apply.version()
