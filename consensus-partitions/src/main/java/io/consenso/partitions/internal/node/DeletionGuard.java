@@ -13,6 +13,7 @@ import io.consenso.partitions.proto.Members;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.StoredGroup;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Rule 3: a node deletes a replica only if it is empty, or if a member of the partition has committed members without it. */
@@ -32,13 +33,19 @@ final class DeletionGuard {
         return phase != Standing.Phase.RESTORED && answer != null && isProof(answer, held.replica(), duty);
     }
 
-    /** Returns whether a copy that does not run may be deleted. Its storage tells what its replica would. */
-    static boolean mayDelete(StoredGroup stored, String self, Duty duty, Located answer) throws IOException {
+    /**
+     * Returns whether a copy that does not run may be deleted. Its storage tells what its replica would.
+     *
+     * @param stored empty if the copy has failed before it stored anything
+     */
+    static boolean mayDelete(Optional<StoredGroup> stored, String self, Duty duty, Located answer) throws IOException {
         Holding reported = answer.getHolding();
         return showsRemoval(answer, self, duty)
-                && stored.precedes(
-                        Identities.decode(reported.getIdentity()),
-                        reported.getMembers().getIndex());
+                && (stored.isEmpty()
+                        || stored.get()
+                                .precedes(
+                                        Identities.decode(reported.getIdentity()),
+                                        reported.getMembers().getIndex()));
     }
 
     private static boolean showsRemoval(Located answer, String self, Duty duty) {

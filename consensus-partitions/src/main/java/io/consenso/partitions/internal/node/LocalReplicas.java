@@ -171,8 +171,10 @@ final class LocalReplicas {
                 .findFirst();
     }
 
-    StoredGroup stored(int partition) {
-        return access.stored(settings.group(partition));
+    Optional<StoredGroup> stored(int partition) {
+        return Optional.of(settings.group(partition))
+                .filter(access.storedGroups()::contains)
+                .map(access::stored);
     }
 
     void delete(int partition) throws IOException {

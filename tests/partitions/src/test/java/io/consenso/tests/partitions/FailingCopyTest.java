@@ -150,6 +150,24 @@ class FailingCopyTest extends PartitionedTest {
     }
 
     @Test
+    void aReturningCopyThatCannotLoadLeavesAgain() {
+        found(2);
+        cluster.want(2, 3, 4);
+        cluster.boot(4);
+        awaitDeletion("n1 orders.0-of-2");
+        cluster.awaitSettled();
+        onCreate = inFirstPartition(List.of(1), FailingCopyTest::misread);
+        cluster.want(1, 2, 3);
+        cluster.until(() -> failures > 0);
+
+        cluster.want(2, 3, 4);
+        cluster.run(10_000);
+
+        assertThat(cluster.on(1).advice().orElse("")).doesNotContain("cannot run");
+        cluster.awaitSettled();
+    }
+
+    @Test
     void aReplacedCopyThatCannotLoadIsKeptIfItIsABackup() {
         found(2);
         byte[] backup = cluster.backup(0);

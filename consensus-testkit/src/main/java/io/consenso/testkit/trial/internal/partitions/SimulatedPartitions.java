@@ -198,7 +198,7 @@ public final class SimulatedPartitions {
             @Override
             public void removeGroup(String group) throws IOException {
                 if (isAlive.getAsBoolean()) {
-                    deletes(peer, group, log(group).lastIndex() > 0);
+                    deletes(peer, group, groups().contains(group) && log(group).lastIndex() > 0);
                 }
                 super.removeGroup(group);
             }
