@@ -134,13 +134,18 @@ final class Founding {
         answeredLately.clear();
         List<PeerId> silentFounders = silent.stream().filter(this::isFounder).toList();
         PeerId self = context.self();
+        boolean isReplaced = stored.record().isBound() && stored.record().idOf(self) != stored.storageId();
+        // An autopilot explains the wait itself. It cannot see the record, so it misses that all founders have new
+        // storages.
+        boolean isExplained = founders.setup().founders().isEmpty()
+                && !(isReplaced && silent.isEmpty() && inquiry.members().isEmpty());
         if (!boundToOtherRecord().isEmpty()) {
             return Optional.of(Advice.fault("cannot form the group, because " + boundToOtherRecord()
                             + " have begun to form it with other storages")
                     .withLastResort(
                             "If no founder is a member, stop all of them, delete their data and start them again."
                                     + " If one is a member, that would lose every command of the group"));
-        } else if (founders.setup().founders().isEmpty() || knowsFounderInGroup()) {
+        } else if (isExplained || knowsFounderInGroup()) {
             return Optional.empty();
         } else if (!inquiry.members().isEmpty()) {
             String text = "does not found the group, because it exists on " + inquiry.members()
@@ -150,7 +155,7 @@ final class Founding {
                             ? "start " + self + " with a new, empty directory, and with join as well"
                             : "run consenso recover");
             return Optional.of(context.replaceLostStorage() ? Advice.expected(text) : Advice.fault(text));
-        } else if (stored.record().isBound() && stored.record().idOf(self) != stored.storageId()) {
+        } else if (isReplaced) {
             return Optional.of(Advice.fault(
                             "does not found the group, because it was founded with another storage of " + self
                                     + ", and no member answers. "

@@ -109,6 +109,12 @@ public final class ProcessOperator {
      * @param isFormed whether a group was ever formed, which an operator knows from the logs
      */
     public void followAdvice(boolean isFormed) {
+        if (!isFormed && cluster.peers().stream().anyMatch(this::knowsOfLostFounders)) {
+            simulation.note("the operator follows the advice: begin empty");
+            effects.accept("advice followed: begin empty");
+            cluster.peers().stream().filter(peer -> cluster.node(peer).isUp()).forEach(cluster::loseDisk);
+            return;
+        }
         for (String advice : advice()) {
             List<PeerId> missing = (advice.toLowerCase(Locale.ROOT).contains("start the members")
                             ? cluster.peers()
@@ -124,6 +130,13 @@ public final class ProcessOperator {
             }
             named(TOO_OLD, advice).stream().limit(1).forEach(peer -> follow("upgrade", peer, this::restart));
         }
+    }
+
+    private boolean knowsOfLostFounders(PeerId peer) {
+        return cluster.replica(peer)
+                .flatMap(replica -> replica.health().problem())
+                .filter(problem -> problem.contains("it was founded with another storage of"))
+                .isPresent();
     }
 
     private void follow(String advice, PeerId peer, Consumer<PeerId> action) {

@@ -447,6 +447,29 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
+    void foundersThatHaveAllLostTheirDisksDuringTheFoundingSaySo() {
+        piloted(3, 1, 1, 2, 3);
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        to.equals(n(3)) && group.equals(GROUP) && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)
+                                ? Verdict.DROP
+                                : Verdict.DELIVER);
+        boot(1, 2, 3);
+        for (int founder : List.of(1, 2, 3)) {
+            run(10_000);
+            wipe(founder);
+        }
+        simulation.network().unfilter();
+        simulation.run(LONG);
+        assertThat(replica(n(1)).health().problem().orElseThrow())
+                .contains("it was founded with another storage of n1");
+
+        List.of(1, 2, 3).forEach(this::wipe);
+        awaitVoters(1, 2, 3);
+    }
+
+    @Test
     void aGroupWithALateFounderStartsAtTheVersionOfTheBuild() {
         options.version(2).autoRaiseVersion(false);
         piloted(3, 1, 1, 2, 3);
