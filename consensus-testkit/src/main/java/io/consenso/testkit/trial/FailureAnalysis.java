@@ -16,7 +16,6 @@ import java.util.Optional;
 
 /** Analyzes a failed run: removes unnecessary faults and draws the result. */
 final class FailureAnalysis<S extends ReplicatedState> {
-    private static final System.Logger LOG = System.getLogger(FailureAnalysis.class.getName());
     private static final int RUNS_MAX = 150;
     private static final int SUMMARY_LENGTH = 30;
     private static final int EVENTS_DRAWN = 20_000;
@@ -37,9 +36,7 @@ final class FailureAnalysis<S extends ReplicatedState> {
 
     TrialFailure failure() {
         // The search can take minutes, and a time limit may end it.
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "seed " + seed + " has failed, so the trial looks for fewer faults: " + first.headline());
+        System.out.println("seed " + seed + " has failed, so the trial looks for fewer faults: " + first.headline());
         FaultSchedule few = FaultSchedules.shrink(first.schedule, this::failsAlike, RUNS_MAX);
         Trace trace = Trace.recordingLast(EVENTS_DRAWN);
         Optional<FailedRun> again = failedRun(few, trace);

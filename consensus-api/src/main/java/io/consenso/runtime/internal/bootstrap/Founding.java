@@ -135,8 +135,8 @@ final class Founding {
         List<PeerId> silentFounders = silent.stream().filter(this::isFounder).toList();
         PeerId self = context.self();
         boolean isReplaced = stored.record().isBound() && stored.record().idOf(self) != stored.storageId();
-        // An autopilot explains the wait itself. It cannot see the record, so it misses that all founders have new
-        // storages.
+        // Without fixed founders, an autopilot explains the wait.
+        // It cannot see that the record names an earlier storage of this replica.
         boolean isExplained = founders.setup().founders().isEmpty()
                 && !(isReplaced && silent.isEmpty() && inquiry.members().isEmpty());
         if (!boundToOtherRecord().isEmpty()) {

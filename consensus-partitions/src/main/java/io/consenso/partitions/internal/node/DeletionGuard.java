@@ -36,7 +36,7 @@ final class DeletionGuard {
     /**
      * Returns whether a copy that does not run may be deleted. Its storage tells what its replica would.
      *
-     * @param stored empty if the copy has failed before it stored anything
+     * @param stored absent if the storage has no such group, because the copy has failed before it stored anything
      */
     static boolean mayDelete(Optional<StoredGroup> stored, String self, Duty duty, Located answer) throws IOException {
         Holding reported = answer.getHolding();

@@ -46,7 +46,7 @@ class TextIsNotDataTest {
             Machines 1, SharedLane 1, StorageContract 1
             # Trials read messages as an operator does, and so check them.
             AutopilotChecks 2, FoundingCheck 2, Group 1, GroupMachines 1, LoadFaults 1, MembershipOperator 1
-            ProcessOperator 2, Recovery 1, StateDisks 1, Versions 1
+            ProcessOperator 3, Recovery 1, StateDisks 1, Versions 1
             # Trials know more about the two included engines than the contract of an engine says.
             BudgetCheck 1, IsolationChecks 1
             # Keywords of HTTP, Redis, JSON and traces, and the shortening of output.
