@@ -114,11 +114,15 @@ final class MembershipReconciler {
                 .orElse("");
     }
 
+    /** Returns the voters, and the next ones if they already take part in decisions. */
+    private Set<PeerId> allVoters() {
+        Set<PeerId> all = new TreeSet<>(members.voters());
+        members.change().filter(Membership.Change::isDecided).ifPresent(change -> all.addAll(change.voters()));
+        return all;
+    }
+
     private Optional<Step> lackOfMajority() {
-        Set<PeerId> concerned = new TreeSet<>(members.voters());
-        // The next voters decide, too.
-        members.change().filter(Membership.Change::isDecided).ifPresent(change -> concerned.addAll(change.voters()));
-        List<PeerId> unhealthy = among(concerned, peer -> !peerHealth.canVote(peer));
+        List<PeerId> unhealthy = among(allVoters(), peer -> !peerHealth.canVote(peer));
         if (!isTooMany(among(unhealthy, members::isVoter), members.voters())) {
             return Optional.empty();
         }
@@ -156,16 +160,23 @@ final class MembershipReconciler {
         if (!isTooMany(lost, voters)) {
             return Optional.empty();
         }
-        List<PeerId> founding = now.saying(lost, report -> report.phase() == Phase.FOUNDING);
-        List<PeerId> silent = among(voters, peer -> now.report(peer).isEmpty());
         return Optional.of(Step.Wait.fault("the majority is lost"
-                + (founding.isEmpty()
-                        ? ": "
-                        : ", unless " + founding
-                                + " complete the founding, for which all founders must reach each other"
-                                + (silent.isEmpty() ? "" : ": " + peerHealth.describe(silent))
-                                + ". If they can, ")
+                + doubtAbout(lost).map(doubt -> ", unless " + doubt).orElse(": ")
                 + lost + " of " + voters + " have lost their data. " + REMEDY));
+    }
+
+    /** Returns why the group may not need a recovery, which would lose the commands that only others have. */
+    private Optional<String> doubtAbout(List<PeerId> lost) {
+        List<PeerId> founding = now.saying(lost, report -> report.phase() == Phase.FOUNDING);
+        List<PeerId> silent = among(allVoters(), peer -> now.report(peer).isEmpty());
+        String whoIsSilent = silent.isEmpty() ? "" : ": " + peerHealth.describe(silent);
+        if (!founding.isEmpty()) {
+            return Optional.of(founding + " complete the founding, for which all founders must reach each other"
+                    + whoIsSilent + ". If they can, ");
+        }
+        return silent.isEmpty()
+                ? Optional.empty()
+                : Optional.of("a silent voter knows later members" + whoIsSilent + ". If none does, ");
     }
 
     /** Returns whether the voters have no majority without these. */

@@ -215,6 +215,19 @@ class AutopilotRepairTest extends PilotedTest {
         assertThat(advice(1)).startsWith("the majority is lost: [n2] of [n1, n2]");
     }
 
+    @Test
+    void asksForASilentVoterBeforeARecovery() {
+        formed(3, 1, 2, 3);
+        cluster.await(cluster.transferLeadership(leader(), n(1)), SOON);
+        want(1, 2);
+        runUntil(() -> change(1).filter(Membership.Change::isDecided).isPresent());
+        wipe(2);
+        cluster.crash(n(3));
+        run(10_000);
+        assertThat(advice(1))
+                .startsWith("the majority is lost, unless a silent voter knows later members: n3 does not answer");
+    }
+
     private Optional<Membership.Change> change(int number) {
         return cluster.status(n(number)).membership().change();
     }
