@@ -35,8 +35,6 @@ final class FailureAnalysis<S extends ReplicatedState> {
     }
 
     TrialFailure failure() {
-        // The search can take minutes, and a time limit may end it.
-        System.out.println("seed " + seed + " has failed, so the trial looks for fewer faults: " + first.headline());
         FaultSchedule few = FaultSchedules.shrink(first.schedule, this::failsAlike, RUNS_MAX);
         Trace trace = Trace.recordingLast(EVENTS_DRAWN);
         Optional<FailedRun> again = failedRun(few, trace);
