@@ -81,7 +81,8 @@ class IdleTest {
         try (LogCapture log = new LogCapture();
                 FakePeer a = connectA()) {
             Await.sure("connected", () -> b.isConnected(A));
-            b.send("g", A, Frame.of(Bytes.wrap(new byte[16 << 20])));
+            // More than the socket takes, but not much more, because TLS encrypts the rest before it closes.
+            b.send("g", A, Frame.of(Bytes.wrap(new byte[6 << 20])));
             Await.sure("it is silent", () -> !log.warnings("b").isEmpty());
             long start = System.nanoTime();
             Await.sure("it is closed", () -> !b.isConnected(A));
