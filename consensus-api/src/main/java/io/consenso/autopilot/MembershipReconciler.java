@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class MembershipReconciler {
     private static final String REMEDY = "Give them their disks back. Otherwise stop all processes, and run consenso"
-            + " recover on one that has its data, or restore a backup";
+            + " recover on the one with the most recent log, or restore a backup";
 
     private final GroupView now;
     private final PeerHealth peerHealth;
@@ -51,8 +51,7 @@ final class MembershipReconciler {
 
     /** Returns the possible steps, the most urgent first. A later one is for when the earlier ones are refused. */
     List<Step> next() {
-        Set<PeerId> concerned = new TreeSet<>(members.members().keySet());
-        concerned.addAll(wanted.members().keySet());
+        Set<PeerId> concerned = membersAndWanted();
         concerned.removeIf(peerHealth::isForeign);
         // Such a process matters only for its own steps; see Standbys.
         List<PeerId> deciding = among(concerned, peer -> members.isVoter(peer) || !wanted.isStandby(peer));
@@ -73,6 +72,12 @@ final class MembershipReconciler {
         } catch (IllegalArgumentException e) {
             return List.of(Step.Wait.fault("cannot reach the wanted members: " + e.getMessage()));
         }
+    }
+
+    private Set<PeerId> membersAndWanted() {
+        Set<PeerId> all = new TreeSet<>(members.members().keySet());
+        all.addAll(wanted.members().keySet());
+        return all;
     }
 
     private List<Step> changes() {
@@ -114,15 +119,11 @@ final class MembershipReconciler {
                 .orElse("");
     }
 
-    /** Returns the voters, and the next ones if they already take part in decisions. */
-    private Set<PeerId> allVoters() {
-        Set<PeerId> all = new TreeSet<>(members.voters());
-        members.change().filter(Membership.Change::isDecided).ifPresent(change -> all.addAll(change.voters()));
-        return all;
-    }
-
     private Optional<Step> lackOfMajority() {
-        List<PeerId> unhealthy = among(allVoters(), peer -> !peerHealth.canVote(peer));
+        Set<PeerId> concerned = new TreeSet<>(members.voters());
+        // The next voters decide, too.
+        members.change().filter(Membership.Change::isDecided).ifPresent(change -> concerned.addAll(change.voters()));
+        List<PeerId> unhealthy = among(concerned, peer -> !peerHealth.canVote(peer));
         if (!isTooMany(among(unhealthy, members::isVoter), members.voters())) {
             return Optional.empty();
         }
@@ -152,7 +153,8 @@ final class MembershipReconciler {
         boolean allAnswer = now.answers().keySet().containsAll(members.voters());
         return lost.isEmpty() || members.witnesses().isEmpty() || !allAnswer
                 ? ""
-                : ". If this lasts, only " + lost + " had the newest commands. " + REMEDY;
+                : ". If this lasts, only " + lost + " had the newest commands"
+                        + doubtFromSilence().orElse(". ") + REMEDY;
     }
 
     private Optional<Step> lossOfMajority(Set<PeerId> voters) {
@@ -161,22 +163,31 @@ final class MembershipReconciler {
             return Optional.empty();
         }
         return Optional.of(Step.Wait.fault("the majority is lost"
-                + doubtAbout(lost).map(doubt -> ", unless " + doubt).orElse(": ")
+                + doubtFromFounding(lost).or(this::doubtFromSilence).orElse(": ")
                 + lost + " of " + voters + " have lost their data. " + REMEDY));
     }
 
-    /** Returns why the group may not need a recovery, which would lose the commands that only others have. */
-    private Optional<String> doubtAbout(List<PeerId> lost) {
+    /** Returns a clause about those that may not have lost their data, but have yet to become members. */
+    private Optional<String> doubtFromFounding(List<PeerId> lost) {
         List<PeerId> founding = now.saying(lost, report -> report.phase() == Phase.FOUNDING);
-        List<PeerId> silent = among(allVoters(), peer -> now.report(peer).isEmpty());
-        String whoIsSilent = silent.isEmpty() ? "" : ": " + peerHealth.describe(silent);
-        if (!founding.isEmpty()) {
-            return Optional.of(founding + " complete the founding, for which all founders must reach each other"
-                    + whoIsSilent + ". If they can, ");
-        }
-        return silent.isEmpty()
+        return founding.isEmpty()
                 ? Optional.empty()
-                : Optional.of("a silent voter knows later members" + whoIsSilent + ". If none does, ");
+                : Optional.of(", unless " + founding
+                        + " complete the founding, for which all founders must reach each other"
+                        + silence().orElse("") + ". If they can, ");
+    }
+
+    /** Returns a clause that must precede the advice to recover, which loses the commands that only a silent process has. */
+    private Optional<String> doubtFromSilence() {
+        return silence()
+                .map(who -> ", unless a silent process knows later members or commands" + who
+                        + ". If none does, or it is gone for good: ");
+    }
+
+    /** Names all silent processes. This replica may have missed the change that made one of them a voter. */
+    private Optional<String> silence() {
+        List<PeerId> silent = among(membersAndWanted(), peer -> now.report(peer).isEmpty());
+        return silent.isEmpty() ? Optional.empty() : Optional.of(": " + peerHealth.describe(silent));
     }
 
     /** Returns whether the voters have no majority without these. */
