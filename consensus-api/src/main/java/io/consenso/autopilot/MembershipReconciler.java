@@ -24,9 +24,6 @@ import java.util.stream.Stream;
  * replace a voter.
  */
 final class MembershipReconciler {
-    private static final String REMEDY = "Give them their disks back. Otherwise stop all processes, and run consenso"
-            + " recover on the one with the most recent log, or restore a backup";
-
     private final GroupView now;
     private final PeerHealth peerHealth;
     private final Membership members;
@@ -153,8 +150,7 @@ final class MembershipReconciler {
         boolean allAnswer = now.answers().keySet().containsAll(members.voters());
         return lost.isEmpty() || members.witnesses().isEmpty() || !allAnswer
                 ? ""
-                : ". If this lasts, only " + lost + " had the newest commands"
-                        + doubtFromSilence().orElse(". ") + REMEDY;
+                : ". If this lasts, only " + lost + " had the newest commands. " + remedy();
     }
 
     private Optional<Step> lossOfMajority(Set<PeerId> voters) {
@@ -162,32 +158,38 @@ final class MembershipReconciler {
         if (!isTooMany(lost, voters)) {
             return Optional.empty();
         }
-        return Optional.of(Step.Wait.fault("the majority is lost"
-                + doubtFromFounding(lost).or(this::doubtFromSilence).orElse(": ")
-                + lost + " of " + voters + " have lost their data. " + REMEDY));
+        return Optional.of(Step.Wait.fault("the majority is lost" + doubt(lost, voters) + lost + " of " + voters
+                + " have lost their data. " + remedy()));
     }
 
-    /** Returns a clause about those that may not have lost their data, but have yet to become members. */
-    private Optional<String> doubtFromFounding(List<PeerId> lost) {
+    /** Returns what follows "the majority is lost": a colon, or first a reason why that may not be true. */
+    private String doubt(List<PeerId> lost, Set<PeerId> voters) {
         List<PeerId> founding = now.saying(lost, report -> report.phase() == Phase.FOUNDING);
-        return founding.isEmpty()
-                ? Optional.empty()
-                : Optional.of(", unless " + founding
-                        + " complete the founding, for which all founders must reach each other"
-                        + silence().orElse("") + ". If they can, ");
+        if (!founding.isEmpty()) {
+            return ", unless " + founding + " complete the founding, for which all founders must reach each other"
+                    + describeSilent(voters) + ". If they can, ";
+        }
+        return silent(membersAndWanted()).isEmpty() ? ": " : ", unless a silent process knows later members: ";
     }
 
-    /** Returns a clause that must precede the advice to recover, which loses the commands that only a silent process has. */
-    private Optional<String> doubtFromSilence() {
-        return silence()
-                .map(who -> ", unless a silent process knows later members or commands" + who
-                        + ". If none does, or it is gone for good: ");
+    /**
+     * A recovery loses the commands that only other processes have. This replica may have missed the change that added
+     * them, so it asks for all, and names those that it knows.
+     */
+    private String remedy() {
+        return "Give them their disks back. Start or reconnect every process that has data, because it may have later"
+                + " commands" + describeSilent(membersAndWanted())
+                + ". If there is still no leader, stop all processes, and run consenso recover on the one with the most"
+                + " recent log, or restore a backup";
     }
 
-    /** Names all silent processes. This replica may have missed the change that made one of them a voter. */
-    private Optional<String> silence() {
-        List<PeerId> silent = among(membersAndWanted(), peer -> now.report(peer).isEmpty());
-        return silent.isEmpty() ? Optional.empty() : Optional.of(": " + peerHealth.describe(silent));
+    private List<PeerId> silent(Set<PeerId> peers) {
+        return among(peers, peer -> now.report(peer).isEmpty());
+    }
+
+    private String describeSilent(Set<PeerId> peers) {
+        List<PeerId> silent = silent(peers);
+        return silent.isEmpty() ? "" : ": " + peerHealth.describe(silent);
     }
 
     /** Returns whether the voters have no majority without these. */

@@ -225,8 +225,8 @@ class AutopilotRepairTest extends PilotedTest {
         cluster.crash(n(3));
         run(10_000);
         assertThat(advice(1))
-                .startsWith(
-                        "the majority is lost, unless a silent process knows later members or commands: n3 does not answer");
+                .startsWith("the majority is lost, unless a silent process knows later members")
+                .containsSubsequence("n3 does not answer", "consenso recover");
     }
 
     private Optional<Membership.Change> change(int number) {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * After a loss of disks, only stopped processes have the command {@link #LATE}. An operator who knows no processes but
- * those in the advice must not lose it.
+ * After a loss of disks, only stopped processes have the command {@link #LATE}. An operator who does only what the
+ * advice says must not lose it.
  */
 @Tag("slow")
 class RecoveryAdviceTest extends SitesTest {
@@ -64,11 +64,28 @@ class RecoveryAdviceTest extends SitesTest {
         continuesAfterGrowth();
     }
 
-    private void continuesAfterGrowth() {
+    @Test
+    void theSurvivorCannotKnowOfTheNewVoters() {
+        begin(5, 1, 2, 3);
+        stop(3);
+        grow();
+        lists.put(n(3), ids(1, 2, 3));
+        loseDisks(ids(1, 2), 3);
+        assertThat(advice(3)).containsSubsequence("Start or reconnect every process that has data", "consenso recover");
+        start(ids(4, 5));
+        simulation.run(LONG);
+        assertThat(texts(leader())).contains(LATE);
+    }
+
+    private void grow() {
         want(1, 2, 3, 4, 5);
         start(ids(4, 5));
         reach(1, 2, 3, 4, 5);
         propose(leader(), LATE);
+    }
+
+    private void continuesAfterGrowth() {
+        grow();
         loseDisks(ids(1, 2), 3);
         startSilentProcesses();
         assertThat(cluster.leader()).as(this::advice).isPresent();
@@ -113,7 +130,7 @@ class RecoveryAdviceTest extends SitesTest {
         begin(5, 1, 2, 3, 4, 5);
         propose(leader(), LATE);
         loseDisks(ids(1, 2, 4), 3);
-        assertThat(advice(3)).contains("n5 does not answer", "gone for good");
+        assertThat(advice(3)).contains("n5 does not answer");
         assertThat(texts(recoverMostRecent())).contains(LATE);
     }
 
