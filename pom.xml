@@ -71,7 +71,7 @@
 
   <properties>
     <!-- ./release sets these three. -->
-    <revision>0.8.0</revision>
+    <revision>0.9.0-SNAPSHOT</revision>
     <consenso.url>https://example.invalid/consenso</consenso.url>
     <consenso.git>${consenso.url}.git</consenso.git>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>

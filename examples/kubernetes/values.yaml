@@ -37,7 +37,7 @@ engine: raft
 
 image:
   repository: localhost/kv
-  tag: 0.8.0
+  tag: 0.9.0-SNAPSHOT
   pullPolicy: IfNotPresent
   pullSecrets: []
 

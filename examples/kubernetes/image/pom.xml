@@ -6,7 +6,7 @@
 
   <groupId>io.consenso</groupId>
   <artifactId>consensus-images</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0-SNAPSHOT</version>
 
   <properties>
     <image.tag>${project.version}</image.tag>
