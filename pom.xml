@@ -76,8 +76,7 @@
     <consenso.git>${consenso.url}.git</consenso.git>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The build needs a newer JDK, but applications that embed the library may stay on this one. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Surefire refers to it late; it must exist where JaCoCo does not set it. -->
     <argLine/>
     <!-- Most tests run many different classes for a short time. The optimizing compiler would take half of the CPU.
@@ -503,7 +502,7 @@
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[25,)</version>
-                  <message>Build Consenso with JDK 25 or newer: set JAVA_HOME. Its jars also run on Java 17.</message>
+                  <message>Build Consenso with JDK 25 or newer: set JAVA_HOME.</message>
                 </requireJavaVersion>
                 <dependencyConvergence/>
                 <requirePluginVersions/>
