@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.DeprecatedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.Delimiter;
 import org.springframework.util.unit.DataSize;
@@ -32,7 +31,6 @@ import org.springframework.util.unit.DataSize;
  * @param shutdownTimeout How long the application waits for its groups when it stops, to release locks and roles and to close, in addition to the leave timeout of the autopilot.
  * @param servesClients Whether remote clients and the consenso command may use the groups. Without TLS, every program that can connect may.
  * @param affectsReadiness Whether the application refuses traffic while a replica is not ready.
- * @param replaceLostStorage Whether this member may return with an empty directory after its data was lost.
  * @param formWithout Ids of members that have never been started, and for which a new group does not wait.
  * @param retiredGroups Groups in the data directory that the application has given up. Their data stays.
  * @param local Whether one replica in memory may run if neither members nor a client are configured. By default it may, except on a cloud platform and with the profile prod or production.
@@ -57,7 +55,6 @@ record ConsensoProperties(
         @DefaultValue("10s") Duration shutdownTimeout,
         @DefaultValue("false") boolean servesClients,
         @DefaultValue("true") boolean affectsReadiness,
-        @DefaultValue("false") boolean replaceLostStorage,
         @DefaultValue @Delimiter(Delimiter.NONE) List<String> formWithout,
         @DefaultValue List<String> retiredGroups,
         @Nullable Boolean local,
@@ -75,14 +72,6 @@ record ConsensoProperties(
         @DefaultValue Leader leader,
         @DefaultValue Shedlock shedlock,
         @DefaultValue Tls tls) {
-
-    @Override
-    @DeprecatedConfigurationProperty(
-            reason = "Use consenso.autopilot.members, which replaces lost disks, or run 'consenso replace-disk'.",
-            since = "0.4")
-    public boolean replaceLostStorage() {
-        return replaceLostStorage;
-    }
 
     enum Engine {
         RAFT,

@@ -284,7 +284,6 @@ final class MemberGroups extends Groups {
                 cannotStart + ForeignText.reason(cause) + ".", "Correct the properties. " + rulesOfProperties, cause);
     }
 
-    @SuppressWarnings("deprecation") // for consenso.replace-lost-storage
     private Replica.Builder builder(String group) {
         Replica.Builder replica = node.replica(group).engine(engine);
         if (peers.wanted().isPresent()) {
@@ -292,10 +291,7 @@ final class MemberGroups extends Groups {
             return replica.witnesses(
                     witnesses.stream().filter(peers.self()::equals).toList());
         }
-        return replica.voters(peers.addresses().keySet())
-                .witnesses(witnesses)
-                .formWithout(formWithout)
-                .replaceLostStorage(settings.properties().replaceLostStorage());
+        return replica.voters(peers.addresses().keySet()).witnesses(witnesses).formWithout(formWithout);
     }
 
     private Replica start(String group, Replica.Builder replica) throws IOException {

@@ -65,7 +65,7 @@ final class PartitionSets {
         Optional.ofNullable(properties.moveFromSilentNodeAfter())
                 .ifPresent(silence -> StartFailure.checking(
                         "consenso.move-from-silent-node-after", () -> partitions.moveFromSilentNodeAfter(silence)));
-        return StartFailure.checking("consenso.replica.library-version", () -> partitions.options(settings.options()));
+        return partitions.options(settings.options());
     }
 
     /**

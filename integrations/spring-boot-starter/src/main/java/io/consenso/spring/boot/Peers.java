@@ -100,10 +100,8 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
     }
 
     private static void checkNoFixedStart(ConsensoProperties properties, Consumer<StartFailure> doubts) {
-        boolean formsWithout = !PropertyText.ids("consenso.form-without", properties.formWithout())
-                .isEmpty();
-        if (formsWithout || properties.replaceLostStorage()) {
-            String property = formsWithout ? "consenso.form-without" : "consenso.replace-lost-storage";
+        String property = "consenso.form-without";
+        if (!PropertyText.ids(property, properties.formWithout()).isEmpty()) {
             doubts.accept(new StartFailure(
                     property + " has no effect with " + SOURCE + ", with which a member finds out how it starts.",
                     "Remove " + property + "."));

@@ -83,12 +83,25 @@ final class PropertyNames {
     static void check(List<Setting> settings, Consumer<StartFailure> doubts) {
         Set<String> faults = new TreeSet<>();
         for (Setting setting : settings) {
+            refuseRemoved(setting);
             if (!setting.isShared() && setting.isUnderPrefix()) {
                 fault(setting, doubts).ifPresent(faults::add);
             }
         }
         if (!faults.isEmpty()) {
             throw new StartFailure(String.join("\n", faults), "Correct or remove these keys.");
+        }
+    }
+
+    /** An unknown variable only causes a warning, but a member that relies on this one would wait forever. */
+    private static void refuseRemoved(Setting setting) {
+        if (setting.isUnderPrefix()
+                && setting.lettersFrom(1).equals("replaceloststorage")
+                && !setting.text().isEmpty()) {
+            throw new StartFailure(
+                    setting + " is no longer a property of Consenso.",
+                    "Remove it. To replace a lost disk, set consenso.autopilot.members in place of consenso.members,"
+                            + " or run 'consenso replace-disk'.");
         }
     }
 

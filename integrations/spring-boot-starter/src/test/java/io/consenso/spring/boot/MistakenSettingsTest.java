@@ -87,6 +87,9 @@ class MistakenSettingsTest {
             system   | consenso.founding=false              | consenso.founding               | consenso.autopilot.founding?
             system   | consenso.no-founding=true            | consenso.no-founding            | consenso.autopilot.founding?
             system   | consenso.serves.clients=true         | consenso.serves.clients         | consenso.serves-clients?
+            yaml     | consenso.replace-lost-storage: true  | replace-lost-storage is no      | consenso replace-disk
+            variable | CONSENSO_REPLACE_LOST_STORAGE=true   | REPLACE_LOST_STORAGE is no      | consenso replace-disk
+            system   | consenso.replaceLostStorage=false    | replaceLostStorage is no        | consenso replace-disk
             yaml     | consenso.election-timeout: 2         | consenso.election-timeout       | write 2s, or 2ms
             variable | CONSENSO_REQUEST_TIMEOUT=60          | consenso.request-timeout        | write 60s
             file     | consenso.coordination.lease=30       | consenso.coordination.lease     | write 30s
@@ -273,7 +276,6 @@ class MistakenSettingsTest {
             consenso.data=data # of this member | consenso.data has a comment
             'consenso.data="data" '             | consenso.data has quotes
             consenso.form-without=b             | consenso.form-without has no effect
-            consenso.replace-lost-storage=on    | consenso.replace-lost-storage has no effect
             """)
     void aMemberRefusesWhatItWouldMisread(String line, String message) {
         ConsensoProperties bound =

@@ -141,16 +141,18 @@ class OperationTest {
     }
 
     @Test
-    void aMemberMayReturnWithAnEmptyDisk() throws IOException {
+    void aMemberWithAnEmptyDiskReturnsWhenEveryGroupHasReplacedIt() throws IOException {
         var all = startAll(this::fixed);
         all.get(2).close();
         FileSystemUtils.deleteRecursively(directory.resolve("c"));
         Apps.add(all.get(0), 5);
-        try (var waiting = apps.start(fixed("c"))) {
-            assertThat(Apps.isReady(waiting)).isFalse();
-        }
+        var c = apps.start(fixed("c"));
+        assertThat(Apps.isReady(c)).isFalse();
 
-        var c = apps.start(fixed("c"), "consenso.replace-lost-storage=true");
+        for (String group : List.of("coordination", "shedlock", "tally")) {
+            Apps.eventually(() -> assertThat(Apps.replica(all.get(0), group).admin().replaceStorage(PeerId.of("c")))
+                    .succeedsWithin(PATIENCE));
+        }
 
         Apps.eventually(() -> assertThat(Apps.isReady(c)).isTrue());
         assertThat(Apps.add(c, 1)).isEqualTo(6);

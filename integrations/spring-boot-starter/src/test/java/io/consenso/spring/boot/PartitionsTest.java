@@ -226,7 +226,6 @@ class PartitionsTest {
                         "consenso.drain-timeout=600", "600 has no unit",
                         "consenso.move-from-silent-node-after=0", "must be positive",
                         "consenso.node.snapshot-bytes-per-second=0", "snapshotBytesPerSecond",
-                        "consenso.replica.library-version=2", "consenso.replica.library-version is invalid",
                         "consenso.witnesses=c", "partitions have no witnesses")
                 .forEach((setting, text) -> assertThat(apps.failure(Orders.class, member, QUICK, setting))
                         .contains(text));

@@ -210,7 +210,7 @@ class RunningGroupSettingsTest {
         List<String> member =
                 List.of("consenso.id=a", "consenso.data=" + empty, "consenso.autopilot.members=a=" + Apps.address());
         List<Object> doubtful = List.of(
-                yaml("consenso.cluster: 1.10"), "consenso.form-without=c", "consenso.replace-lost-storage=true");
+                yaml("consenso.cluster: 1.10"), "consenso.form-without=c");
         assertThat(apps.failure(Tally.class, member, "consenso.form-without=c")).contains("has no effect");
         try (var before = apps.start(Tally.class, member, "consenso.cluster=1.1")) {
             Apps.add(before, 5);

@@ -79,7 +79,7 @@ class StandbysTest {
 
     @Test
     void aRunningStandbyShowsThatTheGroupIsNotNew() throws IOException {
-        String doubtful = "consenso.replace-lost-storage=true";
+        String doubtful = "consenso.form-without=c";
         assertThat(apps.failure(Tally.class, member("a", list), doubtful)).contains("has no effect");
 
         try (ServerSocket running = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
