@@ -13,7 +13,7 @@
   <artifactId>consensus-compatibility-tests</artifactId>
 
   <name>Consenso :: Tests of compatibility</name>
-  <description>Tests against the API, the stored data and the programs of released builds; not published</description>
+  <description>Tests against the stored data of all releases, and the docs of the last one; not published</description>
 
   <properties>
     <skipTests>${skip.outer.tests}</skipTests>
@@ -139,15 +139,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <!-- Deprecated members must keep working, so these tests call them. -->
-            <arg>-Xlint:-deprecation</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -50,26 +50,13 @@ property() {
   sed -n "s:.*<$1>\([0-9].*\)</$1>.*:\1:p" "$root/pom.xml" | head -n 1
 }
 
-# Prints the number and the commit of each release that has a commit, the oldest first.
-released_commits() {
-  awk '/^[0-9]/ && $2 != "-" { print $1, $2 }' "$root/tests/compatibility/releases.txt"
+# Prints the number of the last release that has a commit.
+last_release() {
+  awk '/^[0-9]/ && $2 != "-" { last = $1 } END { print last }' "$root/tests/compatibility/releases.txt"
 }
 
-releases() {
-  released_commits | cut -d ' ' -f 1
-}
-
-# commit_of RELEASE: prints the whole commit of a release, given its number or the beginning of that commit.
-commit_of() {
-  local number commit
-  while read -r number commit; do
-    if [[ $1 == "$number" || $1 == "$number.0" || (${#1} -ge 7 && $commit == "$1"*) ]]; then
-      echo "$commit"
-      return
-    fi
-  done < <(released_commits)
-  echo "'$1' is not one of the releases: $(releases | xargs)" >&2
-  return 2
+last_release_commit() {
+  sed -n "s/^$(last_release) //p" "$root/tests/compatibility/releases.txt"
 }
 
 # copy_block DOCUMENT NAME PROJECT: writes the code block that follows the comment <!-- NAME --> to PROJECT/NAME.

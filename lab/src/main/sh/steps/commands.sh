@@ -28,7 +28,6 @@ test_files() {
 all_tests() {
   local files
   files=$(test_files "$1")
-  NEWEST_JAVA_HOME=$(may_install=false jdk "$newest_jdk") && export NEWEST_JAVA_HOME
   maven_tests -pl "$(sed 's:/src/test/java/.*::' <<<"$files" | sort -u | paste -sd ,)" -am \
     -Dsurefire.includes="$(sed 's:.*/src/test/java/::' <<<"$files" | paste -sd ,)" "${@:2}"
 }
@@ -46,11 +45,6 @@ new_seeds() {
 built() {
   run_maven -q -DskipTests
   "$@"
-}
-
-# on_oldest_jdk PATTERN EXCLUDED-TAGS: only the tests run on that JDK, because the build needs a newer one.
-on_oldest_jdk() {
-  all_tests "$1" -DexcludedGroups="$2" -Dconsenso.seeds.percent=10 -Djvm="$(jdk "$(supported JDK oldest)")/bin/java"
 }
 
 trial_release() {

@@ -179,7 +179,7 @@ execute() {
 }
 
 # judge STATUS LOG: prints the verdict, and how many tests passed and were skipped. It adds up the totals of test-total,
-# simulate, explore and old-tests, and the verdicts of the other commands.
+# simulate and explore, and the verdicts of the other commands.
 judge() {
   awk -v status="$1" '
     { gsub(/\033\[0m/, "") } # Maven ends with this, and without a line break

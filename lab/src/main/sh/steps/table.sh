@@ -6,43 +6,23 @@
 # fails after twice that time. PROGRAMS are names for install-programs, or a dash. SEED in a command becomes the seed.
 # A command must print "PASS ..." or "N passed, M failed".
 source "$scripts/steps/commands.sh"
-last_release=$(releases | tail -n 1)
-older_releases=$(releases | sed '$d')
-newest_jdk=$(supported JDK newest)
-jdks=jdk-$(supported JDK oldest),jdk-$newest_jdk
+last_release=$(last_release)
 signing=gpg,gpg-agent
 servers=cc,openssl,redis-server,etcd,etcdctl,weed
 
 step release build-today        300 - build_today
 step soak    build-today        300 - build_today
 step release build-last-release 300 - verdict "$scripts/old-jars" "consenso@$last_release"
-step release build-last-tests   240 - verdict lab/old-build --tests "$last_release"
 
-step release packaging-release      300 $signing              trial_release
-step release packaging-archive      240 $signing,$jdks        released lab/check archive lab/target/release
-step release packaging-maven        300 $signing,$jdks        released lab/check new-project --release=lab/target/release maven
-step release packaging-versions     180 openssl               lab/check versions
-step release packaging-environments 300 $jdks,jdk-21          lab/check environments
-step release packaging-boot-tests   360 openssl               built all_tests integrations/spring- -Dnewest-boot
-step release packaging-boot-newest  300 -                     built lab/check spring newest
-step soak    packaging-boot-oldest  480 -                     built lab/check spring oldest
-step soak    packaging-boot-control 480 -                     built verdict lab/check spring --control
-step soak    packaging-shedlock     360 -                     built all_tests integrations/shedlock/ -Doldest-shedlock
-step soak    packaging-gradle       600 $signing,$jdks,gradle released lab/check new-project --release=lab/target/release gradle
-step soak    packaging-clone        600 $jdks,gradle          lab/check new-project --clone maven gradle
-step soak    packaging-page         300 chromium,npm,openssl  lab/check page
-
-# The codecs inspect classes of the JDK, and the library maps files and creates threads in another way on an old one.
-step release oldest-jdk-library   300 $jdks,cc,openssl on_oldest_jdk 'cli/|consensus-' slow,process,long
-step release oldest-jdk-embedding 300 $jdks,openssl    on_oldest_jdk 'tests/codecs/|tests/processes/.*/embedding/' long
-step release oldest-jdk-own-jvm   300 $jdks,openssl    on_oldest_jdk 'tests/processes/.*/embedding/OwnJvmTest' '!long'
-
-step release old-tests-modules 420 $servers lab/check old-tests --part=modules "$last_release"
-step release old-tests-groups  420 $servers lab/check old-tests --part=groups "$last_release"
-for release in $older_releases; do
-  step soak "old-build-$release" 600  -        verdict lab/old-build --tests "$release"
-  step soak "old-tests-$release" 1800 $servers lab/check old-tests "$release"
-done
+step release packaging-release      300 $signing             trial_release
+step release packaging-archive      240 $signing             released lab/check archive lab/target/release
+step release packaging-maven        300 $signing             released lab/check new-project --release=lab/target/release maven
+step release packaging-environments 300 -                    lab/check environments
+step release packaging-boot         300 -                    built lab/check spring
+step soak    packaging-boot-control 480 -                    built verdict lab/check spring --control
+step soak    packaging-gradle       600 $signing,gradle      released lab/check new-project --release=lab/target/release gradle
+step soak    packaging-clone        600 gradle               lab/check new-project --clone maven gradle
+step soak    packaging-page         300 chromium,npm,openssl lab/check page
 
 # tests NAME BUDGET PROGRAMS PATTERN: the release check runs the tag long of these classes, and the soak runs them whole.
 tests() {
@@ -63,7 +43,7 @@ tests autopilot    360 -              "$runtime/autopilot/"
 tests runtime-a-l  300 -              "$runtime/(?!autopilot/)[a-l]"
 tests runtime-rest 300 -              "(?!$runtime/[a-l])tests/runtime/"
 tests partitions   360 -              'tests/partitions/'
-tests others       300 $servers,$jdks 'tests/(?!runtime|partitions)'
+tests others       300 $servers       'tests/(?!runtime|partitions)'
 tests lab          240 -              'lab/(?!.*MutantTest)'
 
 # scenario ENGINES NAME BUDGET PROGRAMS TEXT: the release check runs it with these engines, and the soak with the others.
@@ -74,13 +54,9 @@ scenario() {
     step $check "$2-$engine" "$3" "$4" lab/smoke --engine=$engine --seed=SEED "$5"
   done
 }
-for release in $(releases); do
-  if [[ $release == "$last_release" ]]; then of_group=both of_partitions=raft; else of_group=none of_partitions=none; fi
-  [[ $release == 0.1 ]]     || scenario $of_group      "upgrade-$release-group"      300 - "from $release with one group"
-  [[ $release == 0.[123] ]] || scenario $of_partitions "upgrade-$release-partitions" 360 - "from $release with partitions"
-done
-scenario both  upgrade-0.7-keys         180 cc      'from 0.7 with idempotency keys'
-scenario none  upgrade-0.1              300 -       'upgrade from 0.1'
+scenario both  upgrade-group            300 -       'last release with one group'
+scenario raft  upgrade-partitions       480 -       'last release with partitions'
+scenario both  upgrade-keys             180 cc      'last release with idempotency keys'
 scenario none  smoke-kills              180 openssl 'leader and followers in turn'
 scenario none  smoke-recovery           180 -       'recovery through snapshot'
 scenario none  smoke-power              180 cc      'after the first start'
@@ -103,7 +79,6 @@ scenario none  smoke-ledger-each-step   600 cc      'at each step'
 scenario raft  smoke-autopilot-kv       300 openssl 'autopilot of kv'
 scenario paxos smoke-autopilot-ledger   300 openssl 'autopilot of ledger'
 scenario both  smoke-standby            240 -       'a take-over and the way back'
-scenario raft  smoke-standby-0.6        300 -       'a leader of 0.6 promotes none'
 scenario raft  smoke-partitions         240 -       'then a lost zone'
 scenario paxos smoke-migration-kills    180 -       '1 to 2 with kills'
 scenario raft  smoke-migration-waits    180 -       '1 to 2 with the waits'
@@ -176,8 +151,8 @@ tool figures         -    figures distance
 tool service         -    service --systems=consenso-raft,consenso-paxos --rows=1000 --warm-up=1 --seconds=1 --rounds=1
 tool throughput      -    throughput short systems=consenso-raft,limit-disk,limit-echo inflight=64 warmup=1 failovers=1 commands=1000
 tool groups          -    groups --engine=paxos --groups=4 --idle=8 --seconds=1
-tool old-groups      -    groups --systems=consenso-raft,consenso-raft@0.2 --groups=4 --seconds=1 --rounds=1
-tool remote          -    throughput short systems=consenso-paxos-plain,consenso-raft-remote,consenso-raft-remote@0.2 inflight=64 warmup=1
+tool old-groups      -    groups --systems=consenso-raft,consenso-raft@$last_release --groups=4 --seconds=1 --rounds=1
+tool remote          -    throughput short systems=consenso-paxos-plain,consenso-raft-remote,consenso-raft-remote@$last_release inflight=64 warmup=1
 tool large-state     -    large-state --mib=8 --seconds=1
 tool disk-state      -    disk-state --mib=40 --seconds=2
 tool archive         weed archive --s3 --mib=8 --rounds=1 --seconds=1

@@ -23,34 +23,34 @@ class ReleasedCommandsTest {
 
     @Test
     void scriptsKeepTheirCommandsAndFlags() throws Exception {
-        assertKept("commands.txt", "0.1", OfferedCommands.in(Path.of("../..")));
+        assertKept("commands.txt", OfferedCommands.in(Path.of("../..")));
     }
 
     @Test
     void theKeyValueStoreKeepsItsCommandsFieldsRoutesAndMetrics(@TempDir Path data) throws IOException {
-        assertKept("kv.txt", "0.1", OfferedByKv.list(data));
+        assertKept("kv.txt", OfferedByKv.list(data));
     }
 
     @Test
     void theEtcdServerKeepsItsCommandsAndFlags() throws Exception {
         try (var classes = EtcdBuild.newLoader()) {
-            assertKept("etcd.txt", "0.5", OfferedCommands.ofEtcd(classes));
+            assertKept("etcd.txt", OfferedCommands.ofEtcd(classes));
         }
     }
 
     @Test
     void metersKeepTheirNamesTypesAndTags() throws IOException {
-        assertKept("meters.txt", "0.2", OfferedMeters.list());
+        assertKept("meters.txt", OfferedMeters.list());
     }
 
     @Test
     void theStarterKeepsItsPropertiesWithTheirTypesAndDefaults() throws IOException {
-        assertKept("properties.txt", "0.3", OfferedProperties.in(Path.of("../..")));
+        assertKept("properties.txt", OfferedProperties.in(Path.of("../..")));
     }
 
     @Test
     void theChartKeepsItsValues() throws IOException {
-        assertKept("chart.txt", "0.3", OfferedChartValues.in(Path.of("../..")));
+        assertKept("chart.txt", OfferedChartValues.in(Path.of("../..")));
     }
 
     @Test
@@ -62,15 +62,10 @@ class ReleasedCommandsTest {
                 .containsExactly("gone: kv --a", "new: kv requires --a");
     }
 
-    private static void assertKept(String name, String firstRelease, Set<String> offered) throws IOException {
-        List<String> all = Releases.all();
-        for (String release : all.subList(all.indexOf(firstRelease), all.size())) {
-            Path list = Releases.directory(release).resolve(name);
-            assertThat(list).isNotEmptyFile();
-            assertThat(breaks(Files.readAllLines(list), offered))
-                    .as("%s since %s", PROMISE, release)
-                    .isEmpty();
-        }
+    private static void assertKept(String name, Set<String> offered) throws IOException {
+        Path list = Releases.directory(Releases.all().getLast()).resolve(name);
+        assertThat(list).isNotEmptyFile();
+        assertThat(breaks(Files.readAllLines(list), offered)).as(PROMISE).isEmpty();
     }
 
     /** Returns what is gone, and what a released command did not require. */

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.compatibility;
 
-import static io.consenso.tests.compatibility.ReleasedApiTest.PROMISE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.examples.LocalCluster;
@@ -27,130 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("process")
 class ReleasedProgramsTest {
+    private static final String PROMISE = "Promise 1: a program that follows the last release's docs keeps working.";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     @TempDir
     Path directory;
-
-    @Test
-    void theProgramsOfTheFirstReleaseCompileAndRun() throws IOException, InterruptedException {
-        assertPrints("0.1", """
-                raft [counts 1, counts 2, counts 3]
-                paxos [counts 1, counts 2, counts 3]
-                the counter passed its trial
-                added: 1, read: 1
-                added: 2, read: 2
-                held: true, appended: true
-                held: true, appended: true
-                an old token is accepted: false
-                holds file
-                held after giving up: false
-                the bank passed its trial
-                the careless bank is found: true
-                the bank keeps the contract: true
-                [yours, taken by ada]
-                door codes: 2
-                [soup for ada]
-                generals: 4 decide [attack]
-                vector: 4 decide [[of p1, of p2, of p3, of p4]]
-                consensus: 4 decide [of p1]
-                """);
-    }
-
-    @Test
-    void theProgramsWithTheAutopilotStatesOnDiskAndSpringCompileAndRun() throws IOException, InterruptedException {
-        assertPrints("0.3", """
-                the counter passed its trial
-                tools: 1
-                fruit/fig, tuned: [tools/saw 1], empty shelves: 0
-                fruit/fig, switched: [tools/saw 1], empty shelves: 0
-                tools: 2
-                fruit/fig, tuned: [tools/saw 2], empty shelves: 0
-                fruit/fig, switched: [tools/saw 2], empty shelves: 0
-                tickets: 498, refused: true
-                seconds: 7
-                the seat is reserved, then sold
-                voters: [a, b, d], d reads 1
-                witnesses: [c]
-                a alone reads 5
-                the autopilot has added a, which reads 3
-                the report runs once
-                ready: true, spare: 0, voters: 1.0, clients: 0.0
-                with members, left: 990
-                has a token: true
-                gets the job: true
-                with autopilot.members, left: 980
-                has a token: true
-                gets the job: false
-                """);
-    }
-
-    @Test
-    void theProgramsWithPartitionsMigrationsAndCodecsCompileAndRun() throws IOException, InterruptedException {
-        assertPrints("0.4", """
-                the counter passed its trial
-                the tickets passed their trial
-                the driver has 498 left
-                tickets: 498, then 498
-                refused: SOLD_OUT, commands: 4
-                a remote client follows new histories
-                494
-                JSON: {"count":2}, the same with Jackson 3: true, seconds: 7
-                job: JobId[value=6]
-                tools: 42
-                readings: [3, 2], then [3]
-                mail: m1, next: 1, duplicate: DUPLICATE_KEY, left: 0
-                the outbox sends reserved, then sold
-                the lease fires: expire ada
-                partitions: 4, left: 496, partitions with orders: 1, metrics: true
-                the queue passed its checks
-                urgent is taken first
-                in the heap, returned: 1
-                with a state machine, left: 990
-                with partitions, tally: 5 in 4
-                """);
-    }
-
-    @Test
-    void theProgramsWithTheArchiveReplaysAndConvertedTablesCompileAndRun() throws IOException, InterruptedException {
-        assertPrints("0.5", """
-                tickets: 498
-                commands wait for: []
-                counted: 1
-                salary: 22, totals: [22, 0], event: raised
-                hello is read in version 1
-                hello is taken in version 2
-                claims among the writes: 2
-                timers among the commands: 3
-                the storage has the order: true
-                """);
-    }
-
-    @Test
-    void theProgramWithTracesCompilesAndRuns() throws IOException, InterruptedException {
-        assertPrints("0.6", """
-                consenso.call: command echo
-                consenso.call: query echo
-                consenso.call: command orders
-                """);
-    }
-
-    @Test
-    void theProgramsWithKeysStandbysAndErasureCompileAndRun() throws IOException, InterruptedException {
-        assertPrints("0.7", """
-                declined: DECLINED, left: 70, again: 70, still: DECLINED, another: IDEMPOTENCY_KEY_REUSED
-                the payments passed their trial
-                order: 7-first, again: 7-first, paid for saw
-                voters: [d, e, f], stand-bys: [a, b, c]
-                voters: [a, b, c], stand-bys: [d, e, f]
-                take-over: [0, 0, 0]
-                voters: [d, e, f], stand-bys: []
-                the retry in the second site leaves 100
-                the old site stops: true
-                erase-deleted: 0, in the files: true, then false
-                eraseDeleted, in the files: true, then false
-                """);
-    }
 
     @Test
     void theProgramsWithPrefetchingAndCheckedKeysCompileAndRun() throws IOException, InterruptedException {

@@ -4,7 +4,6 @@ package io.consenso.tests.processes;
 
 import static io.consenso.tests.processes.cluster.Checks.print;
 
-import io.consenso.Version;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.Protocol;
 import io.consenso.tests.processes.autopilot.AutopilotScenario;
@@ -19,7 +18,6 @@ import io.consenso.tests.processes.kv.KillScenario;
 import io.consenso.tests.processes.kv.LostMajorityScenario;
 import io.consenso.tests.processes.kv.MachineScenario;
 import io.consenso.tests.processes.kv.MembersScenario;
-import io.consenso.tests.processes.kv.MigrationScenario;
 import io.consenso.tests.processes.kv.PowerLossScenario;
 import io.consenso.tests.processes.kv.RecoveryScenario;
 import io.consenso.tests.processes.kv.SlowLinkScenario;
@@ -35,7 +33,6 @@ import io.consenso.tests.processes.migration.TableMigrationScenario;
 import io.consenso.tests.processes.overload.OverloadScenario;
 import io.consenso.tests.processes.partitions.PartitionsScenario;
 import io.consenso.tests.processes.partitions.PartitionsUpgradeScenario;
-import io.consenso.tests.processes.standby.ReleasedLeaderScenario;
 import io.consenso.tests.processes.standby.TakeOverScenario;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,14 +113,7 @@ public final class Smoke implements Callable<Integer> {
                 new MembersScenario(),
                 new SlowLinkScenario(),
                 new MachineScenario(hangSeconds),
-                new UpgradeScenario("0.7", new Version(5, 3)),
-                new UpgradeScenario("0.6", new Version(5, 3)),
-                new UpgradeScenario("0.5", new Version(5, 2)),
-                new UpgradeScenario("0.4", new Version(4, 2)),
-                new UpgradeScenario("0.3", new Version(3, 2)),
-                new UpgradeScenario("0.2", new Version(1, 1)),
-                new MigrationScenario(false),
-                new MigrationScenario(true),
+                new UpgradeScenario(),
                 new SmallVolumeScenario(),
                 new GrowingStateScenario(0),
                 new GrowingStateScenario(6),
@@ -141,12 +131,8 @@ public final class Smoke implements Callable<Integer> {
                 new TableMigrationScenario(queuedJobs, false),
                 new QueueScenario(),
                 new ArchiveScenario(),
-                new PartitionsUpgradeScenario("0.7"),
-                new PartitionsUpgradeScenario("0.6"),
-                new PartitionsUpgradeScenario("0.5"),
-                new PartitionsUpgradeScenario("0.4"),
-                new TakeOverScenario(),
-                new ReleasedLeaderScenario());
+                new PartitionsUpgradeScenario(),
+                new TakeOverScenario());
     }
 
     private List<Scenario> scenarios() {

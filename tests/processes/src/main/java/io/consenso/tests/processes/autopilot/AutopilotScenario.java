@@ -117,7 +117,7 @@ public record AutopilotScenario(String example, boolean isShort) implements Scen
             load.ask("members 3");
         }
 
-        /** No released build has the autopilot, so the upgrade changes flags. For kv, it raises the version. */
+        /** The upgrade keeps the build, and changes flags. For kv, it raises the version. */
         void roll() throws Exception {
             event("rolling restart", 3, () -> restart(2, 1, 0));
             pods.setFlags(List.of("--no-founding"));

@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.processes.kv;
 
+import static io.consenso.tests.processes.cluster.Checks.print;
+
+import io.consenso.PeerId;
+import io.consenso.client.Admin;
+import io.consenso.client.Client;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalCluster;
@@ -9,8 +14,9 @@ import io.consenso.examples.Protocol;
 import io.consenso.tests.processes.cluster.HostsFile;
 import io.consenso.tests.processes.cluster.ProcessCluster;
 import io.consenso.tests.processes.cluster.Scripts;
+import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,20 +24,26 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import redis.clients.jedis.Jedis;
-import redis.clients.jedis.exceptions.JedisException;
 
 /** Nodes of the key-value store: three at first, and those that join later. */
 final class KvCluster extends ProcessCluster<NodeProcess> {
     /** Stands for the id of each node in a flag. */
     static final String ID = "{id}";
+
+    /** The name of the cluster and of its group. */
+    private static final String NAME = "kv";
+
+    /** Where each node listens for peers and remote clients. */
+    private final Map<String, String> listening = new HashMap<>();
 
     /** The nodes that are members of the group. */
     private final List<NodeProcess> members = new CopyOnWriteArrayList<>();
@@ -93,7 +105,10 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
         this.flags = flags;
         this.hosts = hosts;
         peers = peers(id -> address.apply(this, id));
-        FOUNDERS.forEach(id -> members.add(add(node(id, log(id), port(id), freePort(), peers))));
+        for (String id : FOUNDERS) {
+            listening.put(id, address(id));
+            members.add(add(node(id, log(id), port(id), freePort(), peers)));
+        }
     }
 
     private static int freePort() {
@@ -141,6 +156,7 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
     private NewNode startNew(String id, int resp) throws IOException {
         int listen = freePort();
         String address = LOOPBACK + ":" + listen;
+        listening.put(id, address);
         NodeProcess node = add(node(id, log(id), listen, resp, id + "=" + address, "--join"));
         node.start();
         return new NewNode(node, address);
@@ -150,14 +166,21 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
     record NewNode(NodeProcess node, String address) {}
 
     /** Adds the node to the group, or changes its address if it is a member. */
-    void addMember(NewNode joining) throws InterruptedException {
-        administer("ADDMEMBER", joining.node().id(), joining.address());
+    void addMember(NewNode joining) throws IOException, InterruptedException {
+        PeerId id = PeerId.of(joining.node().id());
+        administer(
+                "the addition of " + id,
+                admin -> admin.members()
+                        .thenCompose(now -> admin.changeMembership(now.withVoter(id, joining.address()))));
         members.add(joining.node());
     }
 
     /** Removes the node from the group and stops its process. */
-    void removeMember(NodeProcess removed) throws InterruptedException {
-        administer("REMOVEMEMBER", removed.id());
+    void removeMember(NodeProcess removed) throws IOException, InterruptedException {
+        PeerId id = PeerId.of(removed.id());
+        administer(
+                "the removal of " + id,
+                admin -> admin.members().thenCompose(now -> admin.changeMembership(now.without(id))));
         members.remove(removed);
         removed.stop();
     }
@@ -177,7 +200,7 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
         node.stop();
         DirectoryTree.delete(path(node.id()));
         node.start();
-        administer("REPLACEDISK", node.id());
+        administer("the new disk of " + node.id(), admin -> admin.replaceStorage(PeerId.of(node.id())));
     }
 
     /** Stops all nodes, deletes the data of the others, and continues the group with this one. */
@@ -190,29 +213,33 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
             }
         }
         Scripts.run(
-                kv,
+                kv.resolveSibling("../cli/consenso"),
                 "recover",
                 "--yes",
-                "--id=" + survivor.id(),
                 "--peers=" + peers,
-                "--data=" + path(survivor.id()),
-                "--engine=" + protocol.word());
+                "--data=" + path(survivor.id()));
         survivor.start();
     }
 
     /** Makes the node the leader. */
-    void transferTo(NodeProcess node) throws InterruptedException {
-        administer("TRANSFER", node.id());
+    void transferTo(NodeProcess node) throws IOException, InterruptedException {
+        administer("the transfer to " + node.id(), admin -> admin.transferLeadership(PeerId.of(node.id())));
         await(node.id() + " as the leader", () -> leader().equals(Optional.of(node)));
     }
 
-    private void administer(String command, String... words) throws InterruptedException {
-        await(command + " " + List.of(words), () -> {
-            try (Jedis leader = leader().orElseThrow().connect()) {
-                leader.sendCommand(() -> command.getBytes(StandardCharsets.UTF_8), words);
+    /** Repeats a request with the current leader until it succeeds. */
+    private void administer(String what, Function<Admin, CompletableFuture<?>> request)
+            throws IOException, InterruptedException {
+        await(what, () -> {
+            try (NettyTransport transport = NettyTransport.bind(NettyOptions.client(List.of(Objects.requireNonNull(
+                                    listening.get(awaitLeader().id()))))
+                            .cluster(NAME)
+                            .build());
+                    Client client = Client.open(transport, NAME)) {
+                request.apply(client.admin()).get();
                 return true;
-            } catch (NoSuchElementException | JedisException e) {
-                // The leader has changed.
+            } catch (ExecutionException e) {
+                print("  repeating %s: %s", what, e.getCause());
                 return false;
             }
         });

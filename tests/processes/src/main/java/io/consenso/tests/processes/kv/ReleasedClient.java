@@ -11,25 +11,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.ZipFile;
 
-/** Runs a remote client with the classes of a released build against a cluster of the current one. */
+/** Runs a remote client with the classes of the last release against a cluster of the current one. */
 final class ReleasedClient {
     private static final Path BIN = Path.of(System.getProperty("java.home"), "bin");
     private static final String QUICK = "-XX:TieredStopAtLevel=1";
-    private static final String KV = "io.consenso.examples.kv";
 
     private ReleasedClient() {}
 
     /** Throws if the client fails or gets a wrong reply, or if this build cannot read its backup. */
     static void check(Builds builds, String address, Path data) throws IOException, InterruptedException {
         Path jar = Path.of(builds.released()).resolveSibling("target/running.jar");
-        Path program =
-                builds.current().resolveSibling("../tests/compatibility/src/samples/java/client/ClientProgram.java");
-        String storePackage = storePackage(jar);
-        Path source = Files.writeString(
-                data.resolve("ClientProgram.java"),
-                Files.readString(program).replace("package " + KV + ";", "package " + storePackage + ";"));
+        Path source = builds.current().resolveSibling("../tests/processes/src/released-client/ClientProgram.java");
         Path classes = data.resolve("released-client");
         Path backup = data.resolve("released-client.backup");
         Scripts.run(
@@ -46,20 +39,13 @@ final class ReleasedClient {
                 QUICK,
                 "-cp",
                 classes + File.pathSeparator + jar,
-                storePackage + ".ClientProgram",
+                "io.consenso.examples.kv.internal.store.ClientProgram",
                 address,
                 backup.toString());
         try (InputStream in = Files.newInputStream(backup)) {
             print(
                     "  the released remote client works; its backup ends at entry %d",
                     Backup.verify(in).index());
-        }
-    }
-
-    /** Returns the package in which the release has the commands of the store. The client is compiled into it. */
-    private static String storePackage(Path jar) throws IOException {
-        try (ZipFile classes = new ZipFile(jar.toFile())) {
-            return classes.getEntry("io/consenso/examples/kv/KvCommand.class") != null ? KV : KV + ".internal.store";
         }
     }
 }

@@ -3,8 +3,8 @@
 package io.consenso.tests.processes.kv;
 
 import static io.consenso.tests.processes.cluster.Checks.print;
+import static io.consenso.tests.processes.cluster.Checks.require;
 
-import io.consenso.Version;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.tests.processes.cluster.Scenario;
@@ -16,41 +16,28 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * The nodes of a release are replaced by the current build, one after the other, while clients write. Each build leads
- * the other and sends it snapshots. One node returns to the old build before the version of the group rises, and is
- * refused after it. At the end, a remote client of the release uses the upgraded group.
+ * The nodes of the last release are replaced by the current build, one after the other, while clients write. Each build
+ * leads the other and sends it snapshots. A remote client of the release uses the upgraded group. Then all nodes go back to
+ * the release, which reads what the current build has stored.
  */
 public final class UpgradeScenario implements Scenario {
     private static final int WRITERS = 4;
-    private static final int LIBRARY = ReplicaOptions.defaults().libraryVersion();
     private static final int APPLICATION = 3;
-    private static final int LIBRARY_THAT_COMPRESSES = 2;
-    private static final String COMPRESS = "--compress-snapshots";
     private static final String INSTALLED = "snapshot installed";
 
-    /** A value that an uncompressed snapshot contains as it is. */
+    /** A value that an uncompressed snapshot would contain as it is. */
     private static final String TEXT = "text ".repeat(200);
-
-    private final String release;
-    private final Version released;
-
-    /** @param released the version of a group of {@code examples/kv} whose nodes all run the release */
-    public UpgradeScenario(String release, Version released) {
-        this.release = release;
-        this.released = released;
-    }
 
     @Override
     public String name() {
-        return "upgrade from " + release + " with one group";
+        return "upgrade from the last release with one group, and back";
     }
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        Builds builds = Builds.of(release, launcher);
+        Builds builds = Builds.of(launcher);
         try (KvCluster cluster = builds.cluster(protocol, data)) {
             cluster.start();
             try (Jedis jedis = cluster.awaitLeader().connect()) {
@@ -58,46 +45,45 @@ public final class UpgradeScenario implements Scenario {
             }
             KvLoad load = new KvLoad(cluster, WRITERS);
             try (load) {
-                Upgrade upgrade = new Upgrade(cluster, builds, data);
+                Upgrade upgrade = new Upgrade(cluster, builds.upgraded(), data);
                 upgrade.mixBuilds();
-                upgrade.holdAndGoBack();
-                upgrade.raiseLibrary();
-                print(
-                        "  all nodes upgraded; longest pause without an acknowledged write: %d ms",
-                        load.takeLongestPauseMillis());
-                upgrade.startOldBuild();
-                upgrade.raiseApplication();
+                upgrade.finish();
+                printPause("all nodes upgraded", load);
+                ReleasedClient.check(builds, cluster.firstAddress(), data);
+                upgrade.goBack();
+                printPause("all nodes back on the release", load);
+                load.awaitMore(300);
                 load.awaitAcknowledged(1_000);
             }
             load.check(1_000);
-            ReleasedClient.check(builds, cluster.firstAddress(), data);
             cluster.stop();
         }
     }
 
+    private static void printPause(String step, KvLoad load) {
+        print("  %s; longest pause without an acknowledged write: %d ms", step, load.takeLongestPauseMillis());
+    }
+
     /** The steps, in their order. */
-    private final class Upgrade {
+    private static final class Upgrade {
         private final KvCluster cluster;
-        private final Builds builds;
+        private final Map<String, String> upgraded;
         private final Path data;
         private final NodeProcess a;
         private final NodeProcess b;
         private final NodeProcess c;
 
-        /** The current build with all that 0.2 lacks: a format of the library, and a version of commands. */
-        private final Map<String, String> upgraded;
-
-        Upgrade(KvCluster cluster, Builds builds, Path data) {
+        Upgrade(KvCluster cluster, Map<String, String> upgraded, Path data) {
             this.cluster = cluster;
-            this.builds = builds;
+            this.upgraded = upgraded;
             this.data = data;
             a = cluster.nodes().get(0);
             b = cluster.nodes().get(1);
             c = cluster.nodes().get(2);
-            upgraded = builds.currentWith(COMPRESS);
         }
 
         void mixBuilds() throws Exception {
+            requireNewestVersions();
             cluster.transferTo(c);
             a.stop();
             startFromSnapshot(a, upgraded);
@@ -106,77 +92,33 @@ public final class UpgradeScenario implements Scenario {
             // Only new builds can send it the snapshot.
             c.stop();
             startFromSnapshot(c, Builds.RELEASED);
-            requireVersion(released.library(), released.application());
-            requireTransaction(released.application() == APPLICATION);
+            requireTransaction();
         }
 
-        void holdAndGoBack() throws Exception {
-            cluster.transferTo(b);
-            restart(a, heldAtRelease());
+        void finish() throws Exception {
             restart(c, upgraded);
             awaitSnapshotsAfter(b.number("commit_index"));
-            requireVersion(released.library(), released.application());
-            requireSnapshot(c, released.library() >= LIBRARY_THAT_COMPRESSES);
-            start(c, upgraded);
-            restart(a, Builds.RELEASED);
-        }
-
-        /**
-         * Returns the current build, held at the versions of the release. {@code --library-version} alone holds the
-         * commands at the oldest release with that library, which is too old for a store with the newest commands.
-         */
-        private Map<String, String> heldAtRelease() {
-            String library = "--library-version=" + released.library();
-            return released.application() == APPLICATION
-                    ? builds.currentWith(COMPRESS, library, "--supported-version=" + APPLICATION)
-                    : builds.currentWith(COMPRESS, library);
-        }
-
-        void raiseLibrary() throws Exception {
-            restart(a, builds.currentWith(COMPRESS, "--supported-version=" + released.application()));
-            awaitEverywhere("library_version", LIBRARY);
-            requireVersion(LIBRARY, released.application());
-            awaitSnapshotsAfter(b.number("commit_index"));
-            requireSnapshot(b, true);
+            b.stop();
+            requireCompressedSnapshot(b);
             startFromSnapshot(b, upgraded);
+            requireNewestVersions();
+            requireTransaction();
         }
 
-        /** The old build is refused if the version has risen. Otherwise it reads all that the current one has written. */
-        void startOldBuild() throws Exception {
-            a.stop();
-            if (released.library() == LIBRARY) {
-                startFromSnapshot(a, Builds.RELEASED);
-                a.stop();
-                return;
+        void goBack() throws Exception {
+            for (NodeProcess node : cluster.nodes()) {
+                restart(node, Builds.RELEASED);
             }
-            a.start(Builds.RELEASED);
-            cluster.await("the end of the old build", () -> !a.isRunning());
-            String reason = "the group uses version " + released.application() + " of the application and version "
-                    + LIBRARY + " of the library";
-            if (a.timesLogged(reason) == 0) {
-                throw new IllegalStateException("the log of " + a.id() + " does not say why it did not start");
-            }
+            requireTransaction();
         }
 
-        void raiseApplication() throws Exception {
-            start(a, upgraded);
-            awaitEverywhere("version", APPLICATION);
-            requireTransaction(true);
-        }
-
-        private void requireTransaction(boolean isSupported) {
+        private void requireTransaction() {
             try (Jedis jedis = b.connect()) {
-                String outcome;
                 try (var transaction = jedis.multi()) {
                     transaction.set("transaction", "applied");
-                    outcome = transaction.exec().toString();
-                } catch (JedisDataException refused) {
-                    outcome = refused.toString();
+                    transaction.exec();
                 }
-                boolean isApplied = jedis.del("transaction") == 1;
-                if (isApplied != isSupported || !outcome.contains(isSupported ? "[OK]" : "version")) {
-                    throw new IllegalStateException("a transaction got " + outcome + "; applied: " + isApplied);
-                }
+                require(jedis.del("transaction") == 1, "a transaction was not applied");
             }
         }
 
@@ -206,30 +148,24 @@ public final class UpgradeScenario implements Scenario {
                             .allMatch(node -> node.number("snapshot_index") > index));
         }
 
-        private void awaitEverywhere(String field, int value) throws InterruptedException {
+        /** Both builds have the same versions. A build with a higher one must be held back before it can go back. */
+        private void requireNewestVersions() throws InterruptedException {
+            int library = ReplicaOptions.defaults().libraryVersion();
             cluster.await(
-                    field + " " + value + " on all nodes",
-                    () -> cluster.nodes().stream().allMatch(node -> node.number(field) == value));
+                    "version " + library + " of the library and " + APPLICATION + " of the store on all nodes",
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> node.number("library_version") == library
+                                    && node.number("version") == APPLICATION));
         }
 
-        /** Checks the version of the group on a node of the current build. */
-        private void requireVersion(int library, int application) {
-            if (b.number("library_version") != library || b.number("version") != application) {
-                throw new IllegalStateException("expected version " + library + " of the library and " + application
-                        + " of the application: " + b.info());
-            }
-        }
-
-        /** Stops the node and checks the format of its newest snapshot. */
-        private void requireSnapshot(NodeProcess node, boolean isCompressed) throws IOException, InterruptedException {
-            node.stop();
+        private void requireCompressedSnapshot(NodeProcess node) throws IOException {
             try (Stream<Path> files = Files.walk(data.resolve(node.id()))) {
                 Path newest = files.filter(file -> file.toString().endsWith(".snapshot"))
                         .max(Comparator.naturalOrder())
                         .orElseThrow();
-                if (Files.readString(newest, StandardCharsets.ISO_8859_1).contains(TEXT) == isCompressed) {
-                    throw new IllegalStateException(newest + (isCompressed ? " is not" : " is") + " compressed");
-                }
+                require(
+                        !Files.readString(newest, StandardCharsets.ISO_8859_1).contains(TEXT),
+                        newest + " is not compressed");
             }
         }
     }

@@ -70,7 +70,7 @@ public final class Sites extends ProcessCluster<LocalProcess> {
         return from.ids().contains(id) ? LOOPBACK : LINKS;
     }
 
-    String host(String id) {
+    private String host(String id) {
         return id + DOMAIN + ":" + port(id);
     }
 
@@ -119,14 +119,6 @@ public final class Sites extends ProcessCluster<LocalProcess> {
             add(new LocalProcess(id, java(LedgerCommand.class, arguments(id), hostsOption(id)), log(id)))
                     .start();
         }
-    }
-
-    /** Starts a node with the script {@code examples/ledger} of another build. */
-    void start(String id, Path script) throws IOException {
-        List<String> command = new ArrayList<>(arguments(id));
-        command.add(0, script.toString());
-        add(new LocalProcess(id, command, log(id)))
-                .start(Map.of("JAVA_OPTS", String.join(" ", JAVA_OPTIONS) + " " + hostsOption(id)));
     }
 
     private List<String> arguments(String id) {

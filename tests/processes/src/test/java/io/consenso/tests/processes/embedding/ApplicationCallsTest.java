@@ -176,7 +176,6 @@ class ApplicationCallsTest {
         }
 
         /** The futures of a batch complete in one task. */
-        @SuppressWarnings("deprecation") // it fails without a detour
         private void callbacks(Replica replica) throws Exception {
             List<CompletableFuture<?>> futures = new ArrayList<>();
             replica.batch(() -> {
@@ -190,7 +189,7 @@ class ApplicationCallsTest {
             assertThat(futures)
                     .filteredOn(CompletableFuture::isCompletedExceptionally)
                     .hasSize(2);
-            callBack("after a failure", () -> replica.transferLeadership(PeerId.of("unknown")));
+            callBack("after a failure", () -> replica.admin().transferLeadership(PeerId.of("unknown")));
         }
 
         /** Repeats the request until the library has run its callback. */

@@ -3,7 +3,6 @@
 package io.consenso.tests.processes.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,14 +55,9 @@ class OwnJvmTest {
                 .doesNotContain("closing continues without it");
     }
 
-    /** Runs on the JDK in {@code NEWEST_JAVA_HOME}, which {@code .ci/run} sets, or else on this one. */
     @Test
     void virtualThreadsWithoutACarrierStopNoGroup() throws Exception {
-        String newest = System.getenv("NEWEST_JAVA_HOME");
-        assumeTrue(newest != null || Runtime.version().feature() >= 21, "needs NEWEST_JAVA_HOME");
-        List<String> java = java(
-                newest == null ? System.getProperty("java.home") : newest,
-                "-Djdk.virtualThreadScheduler.parallelism=" + VirtualThreadLoad.CARRIERS);
+        List<String> java = java("-Djdk.virtualThreadScheduler.parallelism=" + VirtualThreadLoad.CARRIERS);
         assertThat(run(java, 0, VirtualThreadLoad.class, directory.toString()))
                 .contains("raft has served", "paxos has served");
     }
@@ -87,12 +81,12 @@ class OwnJvmTest {
 
     @Test
     void closedTransportsGiveTheirDirectMemoryBack() throws Exception {
-        assertThat(run(java(System.getProperty("java.home"), "-XX:MaxDirectMemorySize=2M"), 0, ClosedTransports.class))
+        assertThat(run(java("-XX:MaxDirectMemorySize=2M"), 0, ClosedTransports.class))
                 .contains("40 closed");
     }
 
     private String runWithDirectMemory(String limit, int status, String variant) throws Exception {
-        List<String> java = new ArrayList<>(java(System.getProperty("java.home"), "-XX:MaxDirectMemorySize=" + limit));
+        List<String> java = new ArrayList<>(java("-XX:MaxDirectMemorySize=" + limit));
         java.addAll(List.of("-Xmx1g", "-XX:+UseSerialGC", "-XX:ActiveProcessorCount=64"));
         String printed = run(java, status, DirectMemoryLoad.class, directory.toString(), variant);
         printed.lines().filter(line -> line.startsWith("peak: ")).forEach(System.out::println);
@@ -103,18 +97,17 @@ class OwnJvmTest {
     @Test
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
     void theSmallestStacksAreEnoughAndMayOverflow() throws Exception {
-        String home = System.getenv().getOrDefault("NEWEST_JAVA_HOME", System.getProperty("java.home"));
-        List<String> java = new ArrayList<>(java(home, "-Xss228k"));
+        List<String> java = new ArrayList<>(java("-Xss228k"));
         java.add("-XX:CompileCommand=exclude,*SmallStacks::partway");
         assertThat(run(java, 0, SmallStacks.class, directory.toString())).contains("all have survived");
     }
 
-    private static List<String> java(String home, String option) {
-        return List.of(Path.of(home, "bin", "java").toString(), option);
+    private static List<String> java(String option) {
+        return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), option);
     }
 
     private void assertNothingRemains(Container.Contents contents, String... names) throws Exception {
-        List<String> java = new ArrayList<>(java(System.getProperty("java.home"), "-XX:ActiveProcessorCount=1"));
+        List<String> java = new ArrayList<>(java("-XX:ActiveProcessorCount=1"));
         // JDK 25 refers softly to the last record classes that it has linked. This clears what scarce memory would.
         java.add("-XX:SoftRefLRUPolicyMSPerMB=0");
         List<String> args = new ArrayList<>(List.of(contents.name(), directory.toString()));
@@ -124,7 +117,7 @@ class OwnJvmTest {
     }
 
     private String run(int status, Class<?> main, String... args) throws Exception {
-        return run(java(System.getProperty("java.home"), "-XX:ActiveProcessorCount=1"), status, main, args);
+        return run(java("-XX:ActiveProcessorCount=1"), status, main, args);
     }
 
     private String run(List<String> java, int status, Class<?> main, String... args) throws Exception {

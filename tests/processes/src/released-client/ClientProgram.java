@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.examples.kv;
+package io.consenso.examples.kv.internal.store;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Uses the key-value store through the remote client of 0.2, across a change of the leader, and takes a backup.
- * The arguments are the address of a member and the file for the backup.
+ * Uses the key-value store through the remote client of the last release, across a change of the leader, and takes a
+ * backup. The arguments are the address of a member and the file for the backup.
  */
 public final class ClientProgram {
     private static final Bytes KEY = Bytes.ofUtf8("released client");

@@ -1,3 +1,0 @@
-package bank;
-
-// block test-under-every-fault-3

@@ -1,5 +1,0 @@
-package bank;
-
-import io.consenso.*;
-
-// block test-under-every-fault-2

@@ -1,3 +1,0 @@
-package readme;
-
-// block README-1

@@ -1,3 +1,0 @@
-package guides;
-
-// block typed-commands-3

@@ -1,3 +1,0 @@
-package guides;
-
-// block state-on-disk-5

@@ -1,3 +1,0 @@
-package guides;
-
-// block wrappers-1

@@ -1,3 +1,0 @@
-package guides;
-
-// block README-1

@@ -1,3 +1,0 @@
-package guides;
-
-// block timers-and-change-feeds-1

@@ -1,3 +1,0 @@
-package guides;
-
-// block change-your-application-10

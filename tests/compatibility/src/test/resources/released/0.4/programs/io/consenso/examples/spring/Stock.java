@@ -1,1 +1,0 @@
-// block spring-boot-1
