@@ -20,28 +20,6 @@ public final class PaxosOptions {
         leaseTerms = new LeaseTerms(set.leaseReads, set.electionTimeout);
     }
 
-    /** @deprecated Use {@link #builder}. */
-    @Deprecated
-    public PaxosOptions(
-            Duration electionTimeout,
-            Duration heartbeatInterval,
-            int slotsMax,
-            long entriesBytesMax,
-            long uncommittedBytesMax,
-            Optional<QuorumSizes> quorums,
-            boolean quorumReads) {
-        this(quorums.map(sizes -> builder().quorums(sizes.election(), sizes.write()))
-                .orElseGet(PaxosOptions::builder)
-                .electionTimeout(electionTimeout)
-                .heartbeatInterval(heartbeatInterval)
-                .slotsMax(slotsMax)
-                .entriesBytesMax(entriesBytesMax)
-                .uncommittedBytesMax(uncommittedBytesMax)
-                .quorumReads(quorumReads)
-                .build()
-                .set);
-    }
-
     /** Returns a builder with the defaults. */
     public static Builder builder() {
         return new Builder();
@@ -107,48 +85,6 @@ public final class PaxosOptions {
             requirePositive("election", election);
             requirePositive("write", write);
         }
-    }
-
-    /** @deprecated Use {@link Builder#electionTimeout}. */
-    @Deprecated
-    public PaxosOptions withElectionTimeout(Duration timeout) {
-        return toBuilder().electionTimeout(timeout).build();
-    }
-
-    /** @deprecated Use {@link Builder#heartbeatInterval}. */
-    @Deprecated
-    public PaxosOptions withHeartbeatInterval(Duration interval) {
-        return toBuilder().heartbeatInterval(interval).build();
-    }
-
-    /** @deprecated Use {@link Builder#entriesBytesMax}. */
-    @Deprecated
-    public PaxosOptions withEntriesBytesMax(long bytes) {
-        return toBuilder().entriesBytesMax(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#uncommittedBytesMax}. */
-    @Deprecated
-    public PaxosOptions withUncommittedBytesMax(long bytes) {
-        return toBuilder().uncommittedBytesMax(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#slotsMax}. */
-    @Deprecated
-    public PaxosOptions withSlotsMax(int slots) {
-        return toBuilder().slotsMax(slots).build();
-    }
-
-    /** @deprecated Use {@link Builder#quorums}. */
-    @Deprecated
-    public PaxosOptions withQuorums(int election, int write) {
-        return toBuilder().quorums(election, write).build();
-    }
-
-    /** @deprecated Use {@link Builder#quorumReads}. */
-    @Deprecated
-    public PaxosOptions withQuorumReads(boolean enabled) {
-        return toBuilder().quorumReads(enabled).build();
     }
 
     /** Collects settings. Each one that is not set keeps its default. */

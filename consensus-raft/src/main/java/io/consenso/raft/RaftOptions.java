@@ -19,25 +19,6 @@ public final class RaftOptions {
         leaseTerms = new LeaseTerms(set.leaseReads, set.electionTimeout);
     }
 
-    /** @deprecated Use {@link #builder}. */
-    @Deprecated
-    public RaftOptions(
-            Duration electionTimeout,
-            Duration heartbeatInterval,
-            int inFlightMessagesMax,
-            long inFlightBytesMax,
-            long entriesBytesMax,
-            long uncommittedBytesMax) {
-        this(builder()
-                .electionTimeout(electionTimeout)
-                .heartbeatInterval(heartbeatInterval)
-                .inFlightMax(inFlightMessagesMax, inFlightBytesMax)
-                .entriesBytesMax(entriesBytesMax)
-                .uncommittedBytesMax(uncommittedBytesMax)
-                .build()
-                .set);
-    }
-
     /** Returns a builder with the defaults. */
     public static Builder builder() {
         return new Builder();
@@ -84,36 +65,6 @@ public final class RaftOptions {
 
     LeaseTerms leaseTerms() {
         return leaseTerms;
-    }
-
-    /** @deprecated Use {@link Builder#electionTimeout}. */
-    @Deprecated
-    public RaftOptions withElectionTimeout(Duration timeout) {
-        return toBuilder().electionTimeout(timeout).build();
-    }
-
-    /** @deprecated Use {@link Builder#heartbeatInterval}. */
-    @Deprecated
-    public RaftOptions withHeartbeatInterval(Duration interval) {
-        return toBuilder().heartbeatInterval(interval).build();
-    }
-
-    /** @deprecated Use {@link Builder#entriesBytesMax}. */
-    @Deprecated
-    public RaftOptions withEntriesBytesMax(long bytes) {
-        return toBuilder().entriesBytesMax(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#uncommittedBytesMax}. */
-    @Deprecated
-    public RaftOptions withUncommittedBytesMax(long bytes) {
-        return toBuilder().uncommittedBytesMax(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#inFlightMax}. */
-    @Deprecated
-    public RaftOptions withInFlightMax(int messages, long bytes) {
-        return toBuilder().inFlightMax(messages, bytes).build();
     }
 
     /** Collects settings. Each one that is not set keeps its default. */

@@ -17,8 +17,7 @@ import java.util.function.Function;
  *
  * @param <M> the messages of the algorithm
  */
-@SuppressWarnings("deprecation")
-abstract class MessagePassingMutex<M> implements BoundedMutex {
+abstract class MessagePassingMutex<M> implements ExpiringMutex {
     // Ten years. Added to a time of the clock, this does not overflow.
     private static final Duration DEADLINE_MAX = Duration.ofDays(3_650);
 

@@ -160,10 +160,4 @@ public final class Coordination implements AutoCloseable {
     public CompletableFuture<Void> closeAsync() {
         return client.close();
     }
-
-    /** @deprecated Use {@link #closeAsync}. */
-    @Deprecated
-    public CompletableFuture<Void> giveUp() {
-        return closeAsync();
-    }
 }

@@ -11,8 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>The process may be paused after a call of {@link #isHeld} and continue when another process is the holder. So the
  * protected resource must refuse a {@link #token} that is smaller than one it has seen.
  */
-@SuppressWarnings("deprecation")
-public final class Grant extends Hold {
+public final class Grant {
     private final CoordinationClient client;
     private final PendingAcquire acquire;
     private final long token;
@@ -27,13 +26,11 @@ public final class Grant extends Hold {
     }
 
     /** Returns the name of the lock, semaphore or leader latch. */
-    @Override
     public String name() {
         return acquire.key().name();
     }
 
     /** Returns the fencing token, larger than those of all earlier grants of this name. */
-    @Override
     public long token() {
         return token;
     }
@@ -41,7 +38,6 @@ public final class Grant extends Hold {
     /**
      * Returns whether this process can still rely on the grant, by its own clock. Once false, the result stays false.
      */
-    @Override
     public boolean isHeld() {
         if (!isOver && !client.lease().isValid()) {
             Surroundings.requireStack();
@@ -55,7 +51,6 @@ public final class Grant extends Hold {
      * Returns a future that completes when the lease expires before this process has released the grant. It never
      * fails.
      */
-    @Override
     public CompletableFuture<Void> lost() {
         Surroundings.requireStack();
         return client.callbacks().handOverLoss(lost);
@@ -65,7 +60,6 @@ public final class Grant extends Hold {
      * Releases the grant. {@link #isHeld} returns false from now on. The future never fails. It completes when the
      * group has released the grant, or when the lease has expired if the group cannot be reached. Idempotent.
      */
-    @Override
     public CompletableFuture<Void> release() {
         Surroundings.requireStack();
         return client.callbacks().handOver(releaseOnLane());

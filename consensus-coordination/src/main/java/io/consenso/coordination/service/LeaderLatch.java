@@ -74,12 +74,6 @@ public final class LeaderLatch implements AutoCloseable {
         });
     }
 
-    /** @deprecated Use {@link #campaign}. */
-    @Deprecated
-    public void stand() {
-        campaign();
-    }
-
     private void becomeCandidate() {
         CompletableFuture<Grant> mine = client.acquire(key, 1, 1, false, FOREVER);
         candidacy = mine;

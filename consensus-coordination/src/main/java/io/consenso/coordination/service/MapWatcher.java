@@ -12,11 +12,9 @@ public interface MapWatcher {
     /**
      * Some changes may have been missed, because the replica has restored a snapshot, because 64 MiB of them waited for
      * this watcher, or because a remote client has just begun, has fallen behind or has followed a new history. Read the
-     * entries again. Later changes are reported as usual. Every watcher must implement this method, or {@link #onJump}.
+     * entries again. Later changes are reported as usual.
      */
-    default void onMissedChanges() {
-        onJump();
-    }
+    void onMissedChanges();
 
     /**
      * No further changes will be reported, because the remote client is closed or its group was restored or recovered.
@@ -24,14 +22,5 @@ public interface MapWatcher {
      */
     default void onEnd(Throwable cause) {
         onMissedChanges();
-    }
-
-    /** @deprecated Implement {@link #onMissedChanges}, which calls this by default. By default, this logs an error. */
-    @Deprecated
-    default void onJump() {
-        ForeignText.logger(MapWatcher.class)
-                .error(
-                        "{} may have missed changes, but does not implement onMissedChanges",
-                        getClass().getName());
     }
 }

@@ -10,5 +10,4 @@ import io.consenso.Bytes;
  * @param value the value
  * @param version the version, larger than those of all earlier writes to any map
  */
-@SuppressWarnings("deprecation")
-public record VersionedValue(Bytes value, long version) implements Versioned {}
+public record VersionedValue(Bytes value, long version) {}

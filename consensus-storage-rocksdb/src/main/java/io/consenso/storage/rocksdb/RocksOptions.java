@@ -8,37 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Settings of a {@link RocksStorage}. The limits are for all groups together. */
 public final class RocksOptions {
+    private static final long MIB = 1L << 20;
+
     private final Builder set;
 
     private RocksOptions(Builder set) {
         this.set = set;
     }
-
-    /** @deprecated Use {@link #builder}. The sizes of the memtables have no effect. */
-    @Deprecated
-    public RocksOptions(
-            String clusterId,
-            PeerId self,
-            boolean fsync,
-            long memtableBytes,
-            long memtableBytesMax,
-            long cacheBytes,
-            long walBytesMax) {
-        this(builder()
-                .cluster(clusterId)
-                .fsync(fsync)
-                .cacheBytes(cacheBytes)
-                .journalBytesMax(walBytesMax)
-                .build()
-                .set);
-        Builder.requireAtLeast("memtableBytes", memtableBytes, MIB);
-        Builder.requireAtLeast("memtableBytesMax", memtableBytesMax, memtableBytes);
-        set.self = self;
-        set.memtableBytes = memtableBytes;
-        set.memtableBytesMax = memtableBytesMax;
-    }
-
-    private static final long MIB = 1L << 20;
 
     /** Returns a builder with the defaults. */
     public static Builder builder() {
@@ -95,82 +71,6 @@ public final class RocksOptions {
         return set.isFreeBytesMinSet;
     }
 
-    /** @deprecated Use {@link #defaults}, and give the peer to {@link RocksStorage}. */
-    @Deprecated
-    public static RocksOptions of(PeerId self) {
-        RocksOptions options = defaults();
-        options.set.self = self;
-        return options;
-    }
-
-    /** @deprecated Use {@link RocksStorage#self}. */
-    @Deprecated
-    public PeerId self() {
-        if (set.self == null) {
-            throw new IllegalStateException(
-                    "these options name no peer: use RocksStorage.open(directory, self, options)");
-        }
-        return set.self;
-    }
-
-    /** @deprecated Use {@link #cluster}. */
-    @Deprecated
-    public String clusterId() {
-        return cluster();
-    }
-
-    /** @deprecated Use {@link #journalBytesMax}. */
-    @Deprecated
-    public long walBytesMax() {
-        return journalBytesMax();
-    }
-
-    /** @deprecated This setting has no effect. */
-    @Deprecated
-    public long memtableBytes() {
-        return set.memtableBytes;
-    }
-
-    /** @deprecated This setting has no effect. */
-    @Deprecated
-    public long memtableBytesMax() {
-        return set.memtableBytesMax;
-    }
-
-    /** @deprecated Use {@link Builder#cluster}. */
-    @Deprecated
-    public RocksOptions withClusterId(String id) {
-        return toBuilder().cluster(id).build();
-    }
-
-    /** @deprecated Use {@link Builder#fsync}. */
-    @Deprecated
-    public RocksOptions withoutFsync() {
-        return toBuilder().fsync(false).build();
-    }
-
-    /** @deprecated Use {@link Builder#cacheBytes}. */
-    @Deprecated
-    public RocksOptions withCacheBytes(long bytes) {
-        return toBuilder().cacheBytes(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#journalBytesMax}. */
-    @Deprecated
-    public RocksOptions withWalBytesMax(long bytes) {
-        return toBuilder().journalBytesMax(bytes).build();
-    }
-
-    /** @deprecated This setting has no effect. */
-    @Deprecated
-    public RocksOptions withMemtableBytes(long bytes) {
-        Builder.requireAtLeast("memtableBytes", bytes, MIB);
-        Builder changed = toBuilder();
-        changed.memtableBytes = bytes;
-        changed.memtableBytesMax = 3 * bytes;
-        return changed.build();
-    }
-
     /** Collects settings. Each one that is not set keeps its default. */
     public static final class Builder implements Cloneable {
         private String cluster = "default";
@@ -182,11 +82,6 @@ public final class RocksOptions {
         private long freeBytesMin = 64 * MIB;
         private boolean isFreeBytesMinSet;
         private Duration damageCheckInterval = Duration.ofMinutes(1);
-
-        // Only the deprecated members use these.
-        private @Nullable PeerId self;
-        private long memtableBytes = 32 * MIB;
-        private long memtableBytesMax = 96 * MIB;
 
         private Builder() {}
 

@@ -223,17 +223,6 @@ public final class RocksStorage implements Storage {
     }
 
     /**
-     * Opens the directory of the peer that was given to {@link RocksOptions#of}.
-     *
-     * @deprecated Use {@link #at(Path, RocksOptions)} for a node, and {@link #open(Path, PeerId, RocksOptions)} in a tool.
-     */
-    @Deprecated
-    public static RocksStorage open(Path directory, RocksOptions options) throws IOException {
-        PeerId self = options.self();
-        return open(directory, self, options);
-    }
-
-    /**
      * Opens the directory of any peer and cluster, for tools. Throws {@link IOException} if it is no storage, or if it
      * needs a migration, which cannot be undone.
      */

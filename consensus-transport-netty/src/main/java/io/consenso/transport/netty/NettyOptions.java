@@ -20,47 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Addresses, timeouts and limits of a {@link NettyTransport}. */
 public final class NettyOptions {
+    private static final int MIB = 1 << 20;
+
     private final Builder set;
 
     private NettyOptions(Builder set) {
         this.set = set;
     }
-
-    /** @deprecated Use {@link #builder}. */
-    @Deprecated
-    public NettyOptions(
-            String cluster,
-            PeerId self,
-            InetSocketAddress listen,
-            Map<PeerId, InetSocketAddress> peers,
-            int frameBytesMax,
-            long outboundBytesMax,
-            Duration handshakeTimeout,
-            Duration reconnectMin,
-            Duration reconnectMax,
-            Duration idleTimeout,
-            int threads) {
-        this(builder(self, including(self, listen, peers))
-                .cluster(cluster)
-                .listen(listen)
-                .frameBytesMax(frameBytesMax)
-                .outboundBytesMax(outboundBytesMax)
-                .handshakeTimeout(handshakeTimeout)
-                .reconnect(reconnectMin, reconnectMax)
-                .idleTimeout(idleTimeout)
-                .threads(threads)
-                .build()
-                .set);
-    }
-
-    private static Map<PeerId, InetSocketAddress> including(
-            PeerId self, InetSocketAddress listen, Map<PeerId, InetSocketAddress> peers) {
-        Map<PeerId, InetSocketAddress> all = new HashMap<>(peers);
-        all.putIfAbsent(self, listen);
-        return all;
-    }
-
-    private static final int MIB = 1 << 20;
 
     /**
      * Returns a builder with the defaults.
@@ -199,60 +165,6 @@ public final class NettyOptions {
 
     public Optional<Resolver> resolver() {
         return set.resolver;
-    }
-
-    /** @deprecated Use {@link #builder}. */
-    @Deprecated
-    public static NettyOptions of(PeerId self, Map<PeerId, InetSocketAddress> peers) {
-        return builder(self, peers).build();
-    }
-
-    /** @deprecated Use {@link Builder#cluster}. */
-    @Deprecated
-    public NettyOptions withCluster(String name) {
-        return toBuilder().cluster(name).build();
-    }
-
-    /** @deprecated Use {@link Builder#listen}. */
-    @Deprecated
-    public NettyOptions withListen(InetSocketAddress address) {
-        return toBuilder().listen(address).build();
-    }
-
-    /** @deprecated Use {@link Builder#frameBytesMax}. */
-    @Deprecated
-    public NettyOptions withFrameBytesMax(int bytes) {
-        return toBuilder().frameBytesMax(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#outboundBytesMax}. */
-    @Deprecated
-    public NettyOptions withOutboundBytesMax(long bytes) {
-        return toBuilder().outboundBytesMax(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#handshakeTimeout}. */
-    @Deprecated
-    public NettyOptions withHandshakeTimeout(Duration timeout) {
-        return toBuilder().handshakeTimeout(timeout).build();
-    }
-
-    /** @deprecated Use {@link Builder#reconnect}. */
-    @Deprecated
-    public NettyOptions withReconnect(Duration min, Duration max) {
-        return toBuilder().reconnect(min, max).build();
-    }
-
-    /** @deprecated Use {@link Builder#idleTimeout}. */
-    @Deprecated
-    public NettyOptions withIdleTimeout(Duration timeout) {
-        return toBuilder().idleTimeout(timeout).build();
-    }
-
-    /** @deprecated Use {@link Builder#threads}. */
-    @Deprecated
-    public NettyOptions withThreads(int count) {
-        return toBuilder().threads(count).build();
     }
 
     /** Returns whether all settings are equal. */

@@ -43,17 +43,6 @@ public final class EtcdServer implements AutoCloseable {
     private int ticksWithoutLeader;
 
     /**
-     * Creates a server whose watches begin only when it handles their request.
-     *
-     * @deprecated Pass the store, or a watch can miss a write that follows its request.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the caller must pass its own store
-    public EtcdServer(Replica replica, Path data, Duration progressInterval) {
-        this(replica, new EtcdStore(), data, progressInterval);
-    }
-
-    /**
      * Creates a server that does not listen yet.
      *
      * @param store the state machine of the replica

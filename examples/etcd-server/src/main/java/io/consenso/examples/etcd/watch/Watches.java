@@ -35,17 +35,6 @@ public final class Watches {
     /** The applied index at the end of the last round. The streams need a view that is not older than their requests. */
     private long indexMin;
 
-    /**
-     * Serves watches that begin only when a round handles their request.
-     *
-     * @deprecated Pass the store, or a watch can miss a write that follows its request.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the caller must pass its own store
-    public Watches(Replica replica) {
-        this(replica, new EtcdStore());
-    }
-
     /** Serves watches until the replica stops. The store is its state machine. */
     public Watches(Replica replica, EtcdStore store) {
         this.store = store;
