@@ -37,9 +37,6 @@ import java.util.Set;
  * they learn of their removal.
  */
 final class MembershipProposer {
-    /** The version of the library that knows members above {@link Ballot#EARLY_MEMBERS_MAX}. */
-    private static final int LATE_MEMBERS_VERSION = 3;
-
     private final PaxosState state;
     private final Learner learner;
     private final Promises promises;
@@ -111,14 +108,14 @@ final class MembershipProposer {
 
     private boolean fits(Membership wanted) {
         return Quorums.fit(wanted, state.options())
-                && numberRefusal(state.membership(), wanted, Integer.MAX_VALUE).isEmpty();
+                && numberRefusal(state.membership(), wanted).isEmpty();
     }
 
     /**
      * Returns why the members that the change adds cannot get numbers, or empty if they can. The last number is kept
      * for a replica that continues the group alone.
      */
-    static Optional<String> numberRefusal(Membership current, Membership wanted, int libraryVersion) {
+    static Optional<String> numberRefusal(Membership current, Membership wanted) {
         int numbered = MembershipChange.numberedAfter(current, wanted);
         if (numbered == current.numbered()) {
             return Optional.empty();
@@ -126,10 +123,6 @@ final class MembershipProposer {
         if (numbered >= Ballot.MEMBERS_MAX) {
             return Optional.of("a Multi-Paxos group has at most " + (Ballot.MEMBERS_MAX - 1)
                     + " members, including removed ones; restore a backup as a new group");
-        }
-        if (numbered > Ballot.EARLY_MEMBERS_MAX && libraryVersion < LATE_MEMBERS_VERSION) {
-            return Optional.of("with version " + libraryVersion + " of the library, a Multi-Paxos group has at most "
-                    + Ballot.EARLY_MEMBERS_MAX + " members, including removed ones; upgrade all members first");
         }
         return Optional.empty();
     }

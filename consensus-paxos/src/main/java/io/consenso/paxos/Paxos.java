@@ -62,7 +62,7 @@ public final class Paxos {
 
         @Override
         public Optional<String> refusal(Membership current, Membership requested, int libraryVersion) {
-            return MembershipProposer.numberRefusal(current, requested, libraryVersion);
+            return MembershipProposer.numberRefusal(current, requested);
         }
 
         @Override

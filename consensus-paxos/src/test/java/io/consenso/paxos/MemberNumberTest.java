@@ -67,21 +67,6 @@ class MemberNumberTest {
         assertThat(Ballot.member(cluster.n(1).epoch())).isEqualTo(1032);
     }
 
-    /** A build of library version 2 halts when it learns of member 1,024. */
-    @Test
-    void aGroupWithAnOlderBuildRefusesMemberNumber1024() {
-        EngineFactory<?> paxos = Paxos.engine();
-        assertThat(paxos.refusal(numbered(1022), numbered(1022).withVoter(N4, ""), 2))
-                .isEmpty();
-        Membership full = numbered(1023);
-        assertThat(paxos.refusal(full, full.withVoter(N4, ""), 2))
-                .get()
-                .asString()
-                .contains("1023", "upgrade");
-        assertThat(paxos.refusal(full, full.without(N3), 2)).isEmpty();
-        assertThat(paxos.refusal(full, full.withVoter(N4, ""), 3)).isEmpty();
-    }
-
     @Test
     void aGroupWithoutFreeNumbersRefusesOnlyAdditions() {
         Membership full = numbered(Ballot.MEMBERS_MAX - 1);

@@ -68,9 +68,8 @@ public final class Coordination implements AutoCloseable {
 
     /**
      * Opens a client in a process that is not a member of the group. The process receives only its own requests, the
-     * changes that it watches, the leases, and changes of the leaders of latches. While a member of an older build
-     * answers, it keeps a copy of the whole state instead, which must fit into one frame of the transport. Do not close
-     * the remote client before {@link #closeAsync} has completed.
+     * changes that it watches, the leases, and changes of the leaders of latches. Do not close the remote client
+     * before {@link #closeAsync} has completed.
      *
      * <p>The client follows the group with queries. It ends if the state machine or its views reject the first one, or later
      * all of them for the {@code requestTimeout} of the remote client.

@@ -15,7 +15,6 @@ import io.consenso.coordination.service.internal.state.MachineObserver;
 import io.consenso.coordination.service.internal.state.MachineSnapshot;
 import io.consenso.coordination.service.internal.state.QueueKey;
 import io.consenso.coordination.service.internal.state.QueuedRequest;
-import io.consenso.coordination.service.internal.state.RecentCommands;
 import io.consenso.coordination.service.internal.state.RecentEvents;
 import io.consenso.coordination.service.internal.state.RefusedException;
 import io.consenso.coordination.service.internal.state.RequestId;
@@ -70,7 +69,10 @@ public final class CoordinationMachine implements StateMachine {
     private WaitQueues queues;
     private CountersAndMaps values;
     private long sequence;
-    private final RecentCommands recent = new RecentCommands();
+
+    /** The log entry with the last command, or {@link RecentEvents#UNKNOWN_INDEX}. Snapshots contain it. */
+    private long lastIndex;
+
     private final RecentEvents events = new RecentEvents(() -> queues);
 
     /** Creates an empty state. */
@@ -105,7 +107,7 @@ public final class CoordinationMachine implements StateMachine {
     @Override
     public synchronized Bytes apply(Command command) {
         Leases.declare();
-        recent.add(command);
+        lastIndex = command.index();
         events.begin(command.index());
         CoordinationReply.Builder reply = CoordinationReply.newBuilder();
         try {
@@ -123,8 +125,8 @@ public final class CoordinationMachine implements StateMachine {
     private void apply(Command command, CoordinationCommand parsed, CoordinationReply.Builder reply)
             throws RefusedException, InvalidProtocolBufferException {
         if (Format1.isNeeded(parsed, command.session(), queues)) {
-            // A remote copy could not repeat this command, because it does not know the session.
-            recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
+            // Replicas compare their snapshots, and every release stores no index after such a command.
+            lastIndex = RecentEvents.UNKNOWN_INDEX;
             execute(
                     Format1.translate(parsed, command.session(), queues, this::next),
                     command.index(),
@@ -195,7 +197,7 @@ public final class CoordinationMachine implements StateMachine {
     @Override
     public synchronized void sessionExpired(long session, long timeMillis) {
         if (Format1.removeWaiting(session, queues)) {
-            restartAfter(RecentCommands.UNKNOWN_INDEX);
+            restartAfter(RecentEvents.UNKNOWN_INDEX);
         }
     }
 
@@ -203,11 +205,11 @@ public final class CoordinationMachine implements StateMachine {
     @Override
     public synchronized void historyBegan(long timeMillis) {
         sequence = Math.max(sequence, TimeUnit.MILLISECONDS.toMicros(timeMillis));
-        restartAfter(RecentCommands.UNKNOWN_INDEX);
+        restartAfter(RecentEvents.UNKNOWN_INDEX);
     }
 
     private void restartAfter(long index) {
-        recent.restartAfter(index);
+        lastIndex = index;
         events.restartAfter(index);
     }
 
@@ -226,7 +228,7 @@ public final class CoordinationMachine implements StateMachine {
                 reply.setEntry(values.entry(
                         parsed.getEntry().getMap(), parsed.getEntry().getKey()));
             case QUEUE -> reply.setQueue(queue(parsed.getQueue()));
-            case CHANGES -> changes(parsed.getChanges(), reply);
+            case CHANGES -> reply.setEvents(events(parsed.getChanges()));
             case KEYS -> reply.setKeys(values.keys(parsed.getKeys()));
             case KEY_COUNT -> reply.setKeyCount(values.count(parsed.getKeyCount()));
             case QUERY_NOT_SET -> reply.setDone(Done.getDefaultInstance());
@@ -234,16 +236,11 @@ public final class CoordinationMachine implements StateMachine {
         return Bytes.wrap(reply.build().toByteArray());
     }
 
-    private void changes(ChangesQuery query, CoordinationReply.Builder reply) {
-        if (query.hasEvents()) {
-            reply.setEvents(events(query.getEvents()));
-        } else {
-            reply.setChanges(recent.changes(query, this::snapshot));
+    private Events events(ChangesQuery query) {
+        if (!query.hasEvents()) {
+            throw new IllegalArgumentException("the client is too old to follow this group; upgrade it to 0.8 or newer");
         }
-    }
-
-    synchronized Events events(EventsQuery query) {
-        return events.answer(query);
+        return events.answer(query.getEvents());
     }
 
     private QueueReply queue(QueueQuery query) {
@@ -260,7 +257,7 @@ public final class CoordinationMachine implements StateMachine {
     public synchronized Snapshot snapshot() {
         StateEnd end = StateEnd.newBuilder()
                 .setSequence(sequence)
-                .setLastIndex(recent.lastIndex())
+                .setLastIndex(lastIndex)
                 .build();
         return new MachineSnapshot(queues, values, end);
     }

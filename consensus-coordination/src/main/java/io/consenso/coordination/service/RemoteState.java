@@ -56,7 +56,6 @@ final class RemoteState {
 
     // Guarded by this.
     private final List<Poll> polls = new ArrayList<>();
-    private StateCopy copy = new StateCopy();
     private long ownClient;
     private BiConsumer<Long, Throwable> beginAgain = (id, cause) -> {};
 
@@ -82,7 +81,7 @@ final class RemoteState {
      * @param watchersAdded {@link Watchers#mapWatchersAdded} when it began
      */
     private record Poll(
-            ChangesQuery query,
+            EventsQuery query,
             boolean waits,
             long indexMin,
             long answeredIndex,
@@ -124,7 +123,6 @@ final class RemoteState {
         }
         cancelPolls();
         view.clear();
-        copy = new StateCopy();
         knownIndex = NONE;
         seenIndex = 0;
         needsState = true;
@@ -209,9 +207,11 @@ final class RemoteState {
         long watchersAdded = watchers.mapWatchersAdded();
         long answered = client.index();
         long indexMin = Math.max(Math.max(seenIndex, answered), waits ? knownIndex + 1 : 0);
-        ChangesQuery query = copy.query(eventsQuery(latches));
-        Bytes encoded = Bytes.wrap(
-                CoordinationQuery.newBuilder().setChanges(query).build().toByteArray());
+        EventsQuery query = eventsQuery(latches);
+        Bytes encoded = Bytes.wrap(CoordinationQuery.newBuilder()
+                .setChanges(ChangesQuery.newBuilder().setEvents(query))
+                .build()
+                .toByteArray());
         // The reply to a keep-alive waits for it.
         CompletableFuture<Bytes> reply =
                 LibraryCalls.renew(encoded, poll -> client.query(poll, ReadMode.atLeast(indexMin)));
@@ -271,9 +271,10 @@ final class RemoteState {
         }
         Events events;
         try {
-            events = copy.events(poll.query(), poll.indexMin(), CoordinationReply.parseFrom(reply.asByteBuffer()));
+            events = eventsIn(reply);
         } catch (IOException e) {
-            fault.complete(new IllegalStateException("the group's state machine is not a CoordinationMachine", e));
+            fault.complete(new IllegalStateException(
+                    "the group's state machine is not a CoordinationMachine of 0.8 or newer", e));
             return;
         }
         seenIndex = Math.max(poll.indexMin(), events.getLastIndex());
@@ -288,10 +289,18 @@ final class RemoteState {
             needsState = false;
             knownIndex = events.hasCutAfter() ? events.getCutAfter() : seenIndex;
         }
-        // The other query stays valid only if neither the view nor the copy has moved.
-        if (seenIndex != before || !copy.query(poll.query().getEvents()).equals(poll.query())) {
+        // The other query stays valid only if the view has not moved.
+        if (seenIndex != before) {
             cancelPolls();
         }
+    }
+
+    private static Events eventsIn(Bytes reply) throws IOException {
+        CoordinationReply parsed = CoordinationReply.parseFrom(reply.asByteBuffer());
+        if (!parsed.hasEvents()) {
+            throw new IOException("the reply has no events");
+        }
+        return parsed.getEvents();
     }
 
     private void cancelPolls() {
@@ -318,7 +327,7 @@ final class RemoteState {
 
     private synchronized boolean isOfFormerHistory(Poll poll) {
         resetIfHistoryChanged();
-        return poll.query().getEvents().getClient() != ownClient;
+        return poll.query().getClient() != ownClient;
     }
 
     /** A query also fails if the group is idle until its deadline. Replies that have waited as long fail. */
@@ -334,7 +343,7 @@ final class RemoteState {
     /** Pauses the queries. Returns false if no later query can succeed. */
     private synchronized boolean rest(Throwable failure, Poll poll) {
         if (failure instanceof ConsensusException.TooLarge
-                && poll.query().getEvents().hasAfter()) {
+                && poll.query().hasAfter()) {
             needsState = true;
         } else if (!CoordinationClient.isTemporary(failure)) {
             return false;

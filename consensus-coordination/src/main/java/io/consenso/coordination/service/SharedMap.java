@@ -52,18 +52,14 @@ public final class SharedMap {
         return count("");
     }
 
-    /**
-     * Returns the number of keys with this prefix. Fails with {@link ConsensusException.NotSupported} if a member of an
-     * older build answers.
-     */
+    /** Returns the number of keys with this prefix. */
     public CompletableFuture<Integer> count(String prefix) {
         return queryKeys(CoordinationQuery.newBuilder().setKeyCount(keysOf(prefix)), CoordinationReply::getKeyCount);
     }
 
     /**
      * Returns the first keys with this prefix, in the order of {@link String#compareTo}; {@code ""} matches all keys. If
-     * the list has {@code limit} keys, there may be more: continue with {@link #keysAfter}. Fails with {@link
-     * ConsensusException.NotSupported} if a member of an older build answers.
+     * the list has {@code limit} keys, there may be more: continue with {@link #keysAfter}.
      *
      * @throws IllegalArgumentException if the limit is not between 1 and {@link #KEYS_MAX}
      */
@@ -99,7 +95,7 @@ public final class SharedMap {
         return client.query(query.build(), reply -> {
             if (!reply.hasKeys() && !reply.hasKeyCount()) {
                 throw new ConsensusException.NotSupported("cannot list or count the keys of " + ForeignText.quoted(name)
-                        + ": the member that answered has an older build; upgrade all members");
+                        + ": the member that answered is too old; upgrade all members to 0.8 or newer");
             }
             return convert.apply(reply);
         });

@@ -13,14 +13,13 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.coordination.service.internal.state.QueueKey;
 import io.consenso.coordination.service.internal.state.QueuedRequest;
-import io.consenso.coordination.service.proto.Changes;
 import io.consenso.coordination.service.proto.ChangesQuery;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
+import io.consenso.coordination.service.proto.Events;
 import io.consenso.coordination.service.proto.EventsQuery;
 import io.consenso.coordination.service.proto.LeaseHolderState;
-import io.consenso.coordination.service.proto.LoggedCommand;
 import io.consenso.coordination.service.proto.QueueKind;
 import io.consenso.coordination.service.proto.StateItem;
 import java.io.ByteArrayInputStream;
@@ -117,62 +116,21 @@ class Format1Test {
         return new Command(index, 0, 0, 0, session, Bytes.wrap(command.toByteArray()));
     }
 
-    /** A remote copy has no sessions. It may have any earlier state, and may ask a replica that has just restarted. */
-    @ParameterizedTest
-    @MethodSource("runs")
-    @Tag("slow")
-    void changesBringARemoteCopyToTheSameState(Format1Run run) throws IOException {
-        CoordinationMachine machine = new CoordinationMachine();
-        List<Bytes> earlier = new ArrayList<>();
-        for (Consumer<CoordinationMachine> entry : run.entries()) {
-            earlier.add(snapshot(machine));
-            entry.accept(machine);
-            List<CoordinationMachine> replicas = new ArrayList<>(List.of(machine, restored(snapshot(machine))));
-            if (run.snapshots().containsKey(earlier.size())) {
-                replicas.add(run.startAt(earlier.size()));
-            }
-            for (int after = Math.max(0, earlier.size() - 3); after < earlier.size(); after++) {
-                for (CoordinationMachine replica : replicas) {
-                    assertThat(describe(updated(restored(earlier.get(after)), changes(replica, after))))
-                            .as("%s, from entry %s to entry %s", run, after, earlier.size())
-                            .isEqualTo(describe(machine));
-                }
-            }
-        }
-    }
-
-    private static Changes changes(CoordinationMachine replica, long after) throws IOException {
+    private static Events events(CoordinationMachine replica) throws IOException {
         CoordinationQuery query = CoordinationQuery.newBuilder()
-                .setChanges(ChangesQuery.newBuilder().setAfter(after))
+                .setChanges(ChangesQuery.newBuilder().setEvents(EventsQuery.getDefaultInstance()))
                 .build();
         Bytes reply = replica.query(Bytes.wrap(query.toByteArray()));
-        return CoordinationReply.parseFrom(reply.asByteBuffer()).getChanges();
-    }
-
-    private static CoordinationMachine updated(CoordinationMachine copy, Changes changes) throws IOException {
-        if (changes.hasSnapshot()) {
-            copy.restore(changes.getSnapshot().newInput());
-        }
-        for (LoggedCommand logged : changes.getCommandsList()) {
-            copy.apply(command(logged.getIndex(), 0, CoordinationCommand.parseFrom(logged.getPayload())));
-        }
-        return copy;
+        return CoordinationReply.parseFrom(reply.asByteBuffer()).getEvents();
     }
 
     @Test
-    void remoteCopiesReceiveCommandsAgainAfterTheFirstNewOne() throws IOException {
+    void remoteClientsReceiveEventsAfterTheFirstNewCommand() throws IOException {
         CoordinationMachine machine = restored(withHeldLock());
-        assertThat(changes(machine, 500).hasSnapshot()).isTrue();
-        assertThat(machine.events(EventsQuery.getDefaultInstance()).getIsIndexUnknown())
-                .isTrue();
+        assertThat(events(machine).getIsIndexUnknown()).isTrue();
         machine.apply(command(501, 1_000, Commands.keepAlive(101)));
-        machine.apply(command(502, 1_000, Commands.keepAlive(101)));
-        assertThat(changes(machine, 500).hasSnapshot()).isTrue();
-        assertThat(machine.events(EventsQuery.getDefaultInstance()).getIsIndexUnknown())
-                .isFalse();
-        assertThat(changes(machine, 501).getCommandsList())
-                .extracting(LoggedCommand::getIndex)
-                .containsExactly(502L);
+        assertThat(events(machine).getIsIndexUnknown()).isFalse();
+        assertThat(events(machine).getLastIndex()).isEqualTo(501);
     }
 
     @Test

@@ -24,14 +24,12 @@ import org.rocksdb.RocksDB;
 @Internal
 @SuppressWarnings("InvalidBlockTag")
 public final class NativeLibrary {
-    private static final RocksDB.Version OLDEST = new RocksDB.Version((byte) 10, (byte) 2, (byte) 1);
+    /** RocksDB 11.0 takes the tables of Consenso 0.1 to 0.3 for damaged, so a repair would delete intact data. */
+    private static final RocksDB.Version OLDEST = new RocksDB.Version((byte) 11, (byte) 1, (byte) 1);
 
     private NativeLibrary() {}
 
-    /**
-     * Loads the library, and checks its version, that of Protocol Buffers, and that it can read the tables below the
-     * directory. Call this before any write.
-     */
+    /** Loads the library, and checks its version and that of Protocol Buffers. Call this before any write. */
     public static void require(Path directory) throws UnusableStorageException {
         ProtobufVersion.require();
         try {
@@ -41,7 +39,6 @@ public final class NativeLibrary {
         } catch (RuntimeException | LinkageError e) {
             throw notLoaded(directory, e);
         }
-        TableFormat.requireReadable(directory);
     }
 
     static void requireSupported(Path directory, RocksDB.Version found) throws UnusableStorageException {

@@ -4,7 +4,7 @@ package io.consenso.storage.rocksdb;
 
 import io.consenso.Internal;
 import io.consenso.SnapshotMeta;
-import io.consenso.storage.rocksdb.internal.file.PathAlias;
+import io.consenso.storage.rocksdb.internal.file.OldSnapshotNames;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URLDecoder;
@@ -18,8 +18,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Names, lists and opens snapshot files. New names are ASCII. Builds up to 0.2 write the digits of their locale in
- * the file name encoding of their process, and this process may have another one.
+ * Names, lists and opens snapshot files. New names are ASCII, but there may be {@link OldSnapshotNames}.
  *
  * @hidden
  */
@@ -27,7 +26,6 @@ import java.util.Locale;
 @SuppressWarnings("InvalidBlockTag")
 public final class SnapshotNames {
     private static final String SUFFIX = ".snapshot";
-    private static final int DIGITS = 20;
 
     private SnapshotNames() {}
 
@@ -41,45 +39,12 @@ public final class SnapshotNames {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             found.forEach(paths::add);
         }
-        paths.sort(Comparator.comparing(SnapshotNames::inAscii).reversed());
+        paths.sort(Comparator.comparing(OldSnapshotNames::inAscii).reversed());
         return paths;
     }
 
-    /**
-     * Translates the digits of a name. In any script and encoding, they have equally many bytes, and their last bytes are
-     * consecutive. The first digit of a name is a zero.
-     */
-    private static String inAscii(Path file) {
-        if (isAscii(file)) {
-            return String.valueOf(file.getFileName());
-        }
-        // Only the URI of a path shows its bytes.
-        String uri = file.toUri().toASCIIString();
-        String bytes = URLDecoder.decode(uri.substring(uri.lastIndexOf('/') + 1), StandardCharsets.ISO_8859_1);
-        int width = (bytes.length() - SUFFIX.length() - 1) / (2 * DIGITS);
-        if (width < 1) {
-            return bytes;
-        }
-        StringBuilder name = new StringBuilder();
-        for (int digit = 0; digit < 2 * DIGITS; digit++) {
-            int last = (digit + 1) * width - 1 + digit / DIGITS;
-            name.append((char) ('0' + bytes.charAt(last) - bytes.charAt(width - 1)));
-        }
-        return name.insert(DIGITS, '-').append(SUFFIX).toString();
-    }
-
-    private static boolean isAscii(Path file) {
-        return String.valueOf(file.getFileName()).chars().allMatch(code -> code < 128);
-    }
-
-    /** Opens a file for reading, even if this process cannot spell its name. */
+    /** Opens a file that {@link #newestFirst} has returned, for reading. */
     public static RandomAccessFile open(Path file) throws IOException {
-        if (isAscii(file) || file.toFile().exists()) {
-            return new RandomAccessFile(file.toFile(), "r");
-        }
-        // A Path keeps the bytes of a name, but a File does not. A channel would be closed by an interrupt.
-        try (PathAlias alias = PathAlias.of(file, SnapshotNames::isAscii)) {
-            return new RandomAccessFile(alias.path().toFile(), "r");
-        }
+        return OldSnapshotNames.open(file);
     }
 }

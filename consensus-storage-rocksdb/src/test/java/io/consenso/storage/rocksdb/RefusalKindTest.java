@@ -181,11 +181,11 @@ final class RefusalKindTest {
 
     @Test
     void aRocksDbThatCannotBeUsed() throws IOException {
-        NativeLibrary.requireSupported(directory, new RocksDB.Version((byte) 10, (byte) 2, (byte) 1));
+        NativeLibrary.requireSupported(directory, new RocksDB.Version((byte) 11, (byte) 1, (byte) 1));
         NativeLibrary.requireSupported(directory, new RocksDB.Version((byte) 12, (byte) 0, (byte) 0));
         assertKind(
                 Kind.WRONG_ROCKSDB,
-                () -> NativeLibrary.requireSupported(directory, new RocksDB.Version((byte) 9, (byte) 11, (byte) 2)));
+                () -> NativeLibrary.requireSupported(directory, new RocksDB.Version((byte) 11, (byte) 0, (byte) 4)));
         assertThat(NativeLibrary.notLoaded(directory, new RuntimeException("it was not found inside JAR"))
                         .kind())
                 .isEqualTo(Kind.WRONG_ROCKSDB);

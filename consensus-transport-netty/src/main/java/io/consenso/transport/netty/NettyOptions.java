@@ -359,9 +359,9 @@ public final class NettyOptions {
 
         /**
          * Sets how long an event loop thread polls its sockets before it sleeps, at most 1 ms. This shortens latencies.
-         * But if frames arrive at shorter intervals, the thread uses all processor time that other threads leave. It has
-         * no effect with Netty 4.1. Default: 200 microseconds; zero for a client, and if a cgroup sets a quota of
-         * processor time when the transport starts.
+         * But if frames arrive at shorter intervals, the thread uses all processor time that other threads leave.
+         * Default: 200 microseconds; zero for a client, and if a cgroup sets a quota of processor time when the transport
+         * starts.
          */
         public Builder polling(Duration max) {
             polling = max;

@@ -31,8 +31,7 @@ final class NettyVersions {
             "io/netty/handler/codec/DecoderException.class",
             "io/netty/handler/ssl/SslHandler.class");
 
-    private static final Pattern NUMBERS = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9}).*");
-    private static final int PATCH_OF_4_1_MIN = 42;
+    private static final Pattern NUMBERS = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.\\d.*");
 
     private NettyVersions() {}
 
@@ -55,8 +54,7 @@ final class NettyVersions {
         }
         for (String version : artifactByVersion.keySet()) {
             if (!isSupported(version)) {
-                throw new IOException("the class path has Netty " + version + ", but Consenso needs 4.1."
-                        + PATCH_OF_4_1_MIN + " or a later 4.x");
+                throw new IOException("the class path has Netty " + version + ", but Consenso needs 4.2 or a later 4.x; import netty-bom to choose one");
             }
         }
         String message = artifactByVersion.entrySet().stream()
@@ -77,12 +75,7 @@ final class NettyVersions {
     /** Accepts a version of another form, which a vendor may have given. */
     private static boolean isSupported(String version) {
         Matcher numbers = NUMBERS.matcher(version);
-        if (!numbers.matches()) {
-            return true;
-        }
-        int minor = Integer.parseInt(numbers.group(2));
-        return numbers.group(1).equals("4")
-                && (minor > 1 || (minor == 1 && Integer.parseInt(numbers.group(3)) >= PATCH_OF_4_1_MIN));
+        return !numbers.matches() || (numbers.group(1).equals("4") && Integer.parseInt(numbers.group(2)) >= 2);
     }
 
     private static Properties versionsIn(String url) {

@@ -43,15 +43,15 @@ class NettyVersionsTest {
 
     @Test
     void twoReleaseLinesAreRefusedWithBothVersions() {
-        assertThatThrownBy(() -> checkWithBuffers("4.1.100.Final", "io/netty/buffer/ByteBuf"))
-                .hasMessageContaining("netty-buffer 4.1.100.Final and netty-common 4.2.18.Final");
+        assertThatThrownBy(() -> checkWithBuffers("4.3.0.Final", "io/netty/buffer/ByteBuf"))
+                .hasMessageContaining("netty-common 4.2.18.Final and netty-buffer 4.3.0.Final");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4.0.56.Final", "4.1.0.Final", "5.0.0.Alpha2"})
+    @ValueSource(strings = {"4.0.56.Final", "4.1.100.Final", "5.0.0.Alpha2"})
     void anUnsupportedVersionIsRefusedWithTheSupportedOnes(String version) {
         assertThatThrownBy(() -> checkWithBuffers(version, "io/netty/buffer/ByteBuf"))
-                .hasMessage("the class path has Netty %s, but Consenso needs 4.1.42 or a later 4.x", version);
+                .hasMessage("the class path has Netty %s, but Consenso needs 4.2 or a later 4.x; import netty-bom to choose one", version);
     }
 
     @Test

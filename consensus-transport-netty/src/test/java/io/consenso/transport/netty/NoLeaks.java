@@ -18,17 +18,7 @@ public final class NoLeaks implements AfterEachCallback {
         // A thread may still be listed for a moment after it has ended.
         Await.until(() -> eventLoopThreads().length == 0);
         assertThat(eventLoopThreads()).isEmpty();
-        try {
-            Buffers.check();
-        } catch (LinkageError e) {
-            // The tests also run on Netty 4.1, which has no such detector.
-        }
-    }
-
-    private static final class Buffers {
-        static void check() {
-            LeakPresenceDetector.check();
-        }
+        LeakPresenceDetector.check();
     }
 
     static String[] eventLoopThreads() {

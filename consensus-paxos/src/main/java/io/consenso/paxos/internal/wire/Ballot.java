@@ -29,7 +29,7 @@ public final class Ballot {
     /** The number of possible incarnations. */
     public static final int INCARNATIONS = 1 << INCARNATION_BITS;
 
-    /** The highest number that fits into the member bits. Builds before version 3 of the library know no other. */
+    /** The highest number that fits into the member bits. */
     public static final int EARLY_MEMBERS_MAX = (1 << MEMBER_BITS) - 1;
 
     public static final int MEMBERS_MAX = EARLY_MEMBERS_MAX + ROUND_CLASSES * INCARNATIONS;

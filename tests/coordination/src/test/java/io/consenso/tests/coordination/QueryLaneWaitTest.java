@@ -100,7 +100,6 @@ class QueryLaneWaitTest {
         assertAllAreAnswered();
     }
 
-    /** A holder of release 0.3 renews with such a query. */
     @Test
     void theWaitsDoNotDelayAnOrdinaryQueryOfARemoteClient() {
         SimulatedNode remote = cluster.node(PeerId.of("remote"));

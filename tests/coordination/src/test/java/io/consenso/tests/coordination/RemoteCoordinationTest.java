@@ -15,6 +15,8 @@ import io.consenso.client.ClientOptions;
 import io.consenso.client.StateDigest;
 import io.consenso.coordination.service.Coordination;
 import io.consenso.coordination.service.CoordinationMachine;
+import io.consenso.coordination.service.proto.ChangesQuery;
+import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.coordination.service.Grant;
 import io.consenso.coordination.service.LeaderLatch;
@@ -26,7 +28,6 @@ import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
-import io.consenso.tests.coordination.trial.ReleasedQueries;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,19 +60,14 @@ class RemoteCoordinationTest {
 
     private final Simulation simulation = new Simulation(1);
     private final List<String> written = new ArrayList<>();
-    private final Set<PeerId> olderBuilds = new HashSet<>();
     private SimulatedCluster<Wrapper> cluster;
+    private boolean knowsNoQuery;
     private int queries;
     private long answeredBytes;
 
     /** Forwards only what a state machine must have. */
     private final class Wrapper implements StateMachine {
         private final CoordinationMachine machine = new CoordinationMachine();
-        private final PeerId peer;
-
-        Wrapper(PeerId peer) {
-            this.peer = peer;
-        }
 
         @Override
         public Bytes apply(Command command) {
@@ -80,7 +76,7 @@ class RemoteCoordinationTest {
 
         @Override
         public Bytes query(Bytes query) {
-            Bytes answer = machine.query(olderBuilds.contains(peer) ? ReleasedQueries.knownPart(query) : query);
+            Bytes answer = machine.query(knowsNoQuery ? Bytes.EMPTY : query);
             queries++;
             answeredBytes += answer.length();
             return answer;
@@ -200,7 +196,7 @@ class RemoteCoordinationTest {
     }
 
     private void start(Protocol protocol, UnaryOperator<ReplicaOptions.Builder> options) {
-        cluster = SimulatedCluster.ofEach(simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, Wrapper::new)
+        cluster = SimulatedCluster.ofEach(simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, peer -> new Wrapper())
                 .options(options.apply(ReplicaOptions.builder().servesClients(true))
                         .build())
                 .start();
@@ -660,38 +656,25 @@ class RemoteCoordinationTest {
     }
 
     @Test
-    void aGroupOfOlderBuildsIsUpgradedUnderItsClients() {
-        start(Protocol.RAFT, options -> options.libraryVersion(2));
-        olderBuilds.addAll(cluster.peers());
-        Remote holder = new Remote("holder");
-        Remote waiter = new Remote("waiter");
-        List<String> seen = waiter.watch("map", "key");
-        holder.run(open -> open.leaderLatch("latch").campaign());
-        holder.write();
-        List<String> leaders = waiter.listen("latch");
-        Grant held = await(holder.lock());
-        CompletableFuture<Grant> next = waiter.lock();
-
-        // The member that answers has the new build, the older one again, and the new one.
-        for (int turn = 0; turn < 3; turn++) {
-            PeerId leader = cluster.awaitLeader(LIMIT);
-            if (!olderBuilds.remove(leader)) {
-                olderBuilds.add(leader);
-            }
-            holder.write();
-        }
-
-        assertThat(leaders).containsExactly("holder");
-        assertThat(seen.stream().filter("missed"::equals)).hasSizeLessThanOrEqualTo(1);
-        assertThat(seen).startsWith(written.subList(0, 40).toArray(String[]::new));
-        assertThat(seen).endsWith(written.subList(44, 80).toArray(String[]::new));
-        assertThat(next).isNotDone();
-        await(holder.call(open -> held.release()));
-        assertThat(await(next).token()).isGreaterThan(held.token());
+    void aClientThatAsksForNoEventsIsToldToUpgrade() {
+        CoordinationQuery query = CoordinationQuery.newBuilder()
+                .setChanges(ChangesQuery.getDefaultInstance())
+                .build();
+        assertThatThrownBy(() -> new CoordinationMachine().query(Bytes.wrap(query.toByteArray())))
+                .hasMessageContaining("upgrade it to 0.8");
     }
 
     @Test
-    void keysAreListedAndCountedOrRefusedByAnOlderBuild() {
+    void aClientEndsIfAMemberSendsNoEvents() {
+        start();
+        knowsNoQuery = true;
+        Remote remote = new Remote("remote");
+        simulation.run(LEASE);
+        assertThatThrownBy(() -> await(remote.lock())).hasStackTraceContaining("CoordinationMachine of 0.8 or newer");
+    }
+
+    @Test
+    void keysAreListedAndCountedOrRefusedByAMemberThatCannot() {
         start();
         Remote remote = new Remote("remote");
         assertThat(remote.<Integer>get(open -> open.map("large").count())).isZero();
@@ -703,10 +686,10 @@ class RemoteCoordinationTest {
         assertThat(remote.<List<String>>get(open -> open.map("large").keysAfter("key", "key 0", 5)))
                 .containsExactly("key 1", "key 2");
 
-        olderBuilds.addAll(cluster.peers());
+        knowsNoQuery = true;
         assertThatThrownBy(() -> remote.get(open -> open.map("large").count()))
                 .isInstanceOf(ConsensusException.NotSupported.class)
-                .hasMessageContaining("older build");
+                .hasMessageContaining("upgrade all members");
         assertThatThrownBy(() -> remote.get(open -> open.map("large").keys("", 1)))
                 .isInstanceOf(ConsensusException.NotSupported.class);
     }

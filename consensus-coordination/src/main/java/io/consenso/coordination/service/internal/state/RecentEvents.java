@@ -28,6 +28,8 @@ import java.util.function.Supplier;
  * <p>If the names and prefixes that a client watches exceed 30 KiB, it receives the changes of all maps.
  */
 public final class RecentEvents implements MachineObserver {
+    public static final long UNKNOWN_INDEX = 0;
+
     private static final long NEVER = Long.MAX_VALUE;
     private static final int BYTES_MAX = 16 << 20;
     private static final int OVERHEAD_BYTES = 256;
@@ -47,12 +49,15 @@ public final class RecentEvents implements MachineObserver {
         this.queues = queues;
     }
 
-    /** Forgets all events, like {@link RecentCommands#restartAfter}. */
+    /**
+     * Forgets all events, because the state has changed without a command, at the log entry with this index. If that is
+     * {@link #UNKNOWN_INDEX}, no query gets events until the next command.
+     */
     public void restartAfter(long index) {
         events.clear();
         bytes = 0;
         lastIndex = index;
-        completeAfter = index == RecentCommands.UNKNOWN_INDEX ? NEVER : index;
+        completeAfter = index == UNKNOWN_INDEX ? NEVER : index;
     }
 
     /** Assigns the next events to this log entry. */

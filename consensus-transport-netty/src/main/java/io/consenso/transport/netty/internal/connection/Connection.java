@@ -225,8 +225,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns true, because a heartbeat is never postponed. */
     private boolean onHeartbeat(ReceivedFrame frame) {
-        if (frame.isPing() || frame.payload().length() == 0) {
-            outbox.answerHeartbeat();
+        if (frame.isPing()) {
+            outbox.answerPing();
         } else if (!isLossless()) {
             congestion.onHeartbeat(frame.payload());
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If both peers dial at once, the one with the smaller id accepts only the first {@code Hello} that it gets, and closes
  * the other socket. So neither side uses a connection that is then replaced. The other peer must not choose too, or each
- * could close the socket that the other has chosen. Releases up to 0.6 accept both, and then keep the preferred one.
+ * could close the socket that the other has chosen.
  *
  * <p>A peer may already be connected when its {@code Hello} arrives. If the {@code instance} is the same, the new
  * connection replaces the old one, unless only the old one was made by the peer with the smaller id. In that case, and

@@ -14,8 +14,7 @@ import java.util.List;
  * Detects a peer that no longer sends but has not closed its connection, as after a network failure. TCP alone would
  * retransmit for many minutes, and would resume late once the network works again. Must run on the event loop.
  *
- * <p>Neither side knows the idle timeout of the other. So a side pings a silent peer before it gives up. Builds up to
- * 0.6 do not do that, so {@code Connection} also answers their heartbeats.
+ * <p>Neither side knows the idle timeout of the other. So a side pings a silent peer before it gives up.
  */
 public final class Heartbeat {
     /** The ticks in one idle timeout. */

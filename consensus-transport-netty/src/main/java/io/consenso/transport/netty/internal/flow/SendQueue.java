@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which Connection handles
 public final class SendQueue {
-    /** The payload of a heartbeat that answers another one. Only empty ones are answered, so the exchange ends. */
-    private static final Bytes ANSWER = Bytes.wrap(new byte[1]);
-
     private final Channel channel;
     private final Counters counters;
     private final SendQuota quota;
@@ -47,8 +44,7 @@ public final class SendQueue {
     private boolean hasWritten;
     private boolean isPingDue;
 
-    /** The payload of the heartbeat that is due, if any. */
-    private @Nullable Bytes dueHeartbeat;
+    private boolean isHeartbeatDue;
 
     public SendQueue(Channel channel, NettyOptions options, Counters counters, SendQuota quota) {
         this.channel = channel;
@@ -105,14 +101,14 @@ public final class SendQueue {
     }
 
     /** Sends a heartbeat, unless other bytes are on their way. So heartbeats never pile up. Event loop. */
-    public void answerHeartbeat() {
-        dueHeartbeat = ANSWER;
+    public void answerPing() {
+        isHeartbeatDue = true;
         wakeUp();
     }
 
     /** Writes the queued frames or a heartbeat now, without waiting for a turn. Event loop. */
     void sendHeartbeat() {
-        dueHeartbeat = Bytes.EMPTY;
+        isHeartbeatDue = true;
         drain();
     }
 
@@ -191,12 +187,11 @@ public final class SendQueue {
                     writePiece();
                 }
             }
-            if (dueHeartbeat != null && writesInProgress == 0 && current == null && !isClosed) {
+            if (isHeartbeatDue && writesInProgress == 0 && current == null && !isClosed) {
                 ChannelPromise written = promise(null, 0);
-                hasWritten |= dueHeartbeat.equals(ANSWER);
-                write(WireFormat.heartbeat(channel.alloc(), dueHeartbeat), written);
+                write(WireFormat.heartbeat(channel.alloc(), Bytes.EMPTY), written);
             }
-            dueHeartbeat = null;
+            isHeartbeatDue = false;
             if (writesInProgress > 0) {
                 channel.flush();
             } else if (isEnding && current == null && waiting.isEmpty()) {
@@ -262,7 +257,7 @@ public final class SendQueue {
         return writtenBytes;
     }
 
-    /** Returns whether a frame or an answer was written since the last call. Must run on the event loop. */
+    /** Returns whether a frame was written since the last call. Must run on the event loop. */
     boolean hasWritten() {
         boolean answer = hasWritten;
         hasWritten = false;

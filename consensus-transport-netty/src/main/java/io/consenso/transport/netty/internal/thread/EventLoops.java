@@ -29,9 +29,8 @@ import java.util.concurrent.TimeUnit;
  * The event loop group and the matching channels: native epoll if it is available, otherwise NIO. If direct memory is
  * scarce, they are {@link HeapSockets}.
  *
- * <p>The host application may use Netty 4.1, which lacks the event loop classes of 4.2, or may lack the epoll jar. Each
- * variant is therefore in its own nested class. If the classes that it needs are missing, it fails with a {@link
- * LinkageError}, and the next variant is tried.
+ * <p>The application may lack the epoll jar. So epoll is used only in a nested class, which then fails with a {@link
+ * LinkageError}.
  */
 public record EventLoops(
         EventLoopGroup group,
@@ -43,8 +42,6 @@ public record EventLoops(
         return Surroundings.library().createApart(() -> {
             NettyJfrEvents.turnOffIfUnloadable();
             var unused = ImmediateEventExecutor.INSTANCE;
-            // The allocator may add a listener to JFR, with which JDK 17 keeps the class loaders of the calling stack.
-            var unusedAllocator = ByteBufAllocator.DEFAULT;
             return startBest(threads, polling, factory);
         });
     }
@@ -58,7 +55,7 @@ public record EventLoops(
                 return WithEpoll.start(threads, polling, factory);
             }
         } catch (LinkageError e) {
-            // The epoll classes are missing or belong to Netty 4.1.
+            // The epoll classes are missing.
         }
         return startNio(threads, polling, factory);
     }
@@ -69,11 +66,11 @@ public record EventLoops(
     }
 
     public static EventLoops startNio(int threads, Duration polling, ThreadFactory factory) {
-        try {
-            return WithNio.start(threads, polling, factory);
-        } catch (LinkageError e) {
-            return WithNetty41.start(threads, factory);
-        }
+        return new EventLoops(
+                new LendingEventLoop.Group(
+                        threads, polling, factory, select -> NioIoHandler.newFactory(SelectorProvider.provider(), select)),
+                NioSocketChannel::new,
+                NioServerSocketChannel::new);
     }
 
     /**
@@ -102,28 +99,6 @@ public record EventLoops(
                             threads, polling, factory, select -> EpollIoHandler.newFactory(0, select)),
                     EpollSocketChannel::new,
                     EpollServerSocketChannel::new);
-        }
-    }
-
-    private static final class WithNio {
-        static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
-            return new EventLoops(
-                    new LendingEventLoop.Group(
-                            threads,
-                            polling,
-                            factory,
-                            select -> NioIoHandler.newFactory(SelectorProvider.provider(), select)),
-                    NioSocketChannel::new,
-                    NioServerSocketChannel::new);
-        }
-    }
-
-    /** Does not poll, because Netty 4.1 takes many empty passes for a defect of the selector. */
-    private static final class WithNetty41 {
-        @SuppressWarnings("deprecation") // the only way in 4.1
-        static EventLoops start(int threads, ThreadFactory factory) {
-            return new EventLoops(
-                    new NioEventLoopGroup(threads, factory), NioSocketChannel::new, NioServerSocketChannel::new);
         }
     }
 }

@@ -31,13 +31,9 @@ public final class NettyJfrEvents {
                 return;
             }
             hasRun = true;
-            try {
-                ClassLoader loader = UnpooledByteBufAllocator.class.getClassLoader();
-                if (!ClassLoader.getSystemClassLoader().equals(loader) && System.getProperty(ENABLED) == null) {
-                    initializeWithoutEvents();
-                }
-            } catch (SecurityException e) {
-                // A security manager forbids changing the property. The transport works with the events too.
+            ClassLoader loader = UnpooledByteBufAllocator.class.getClassLoader();
+            if (!ClassLoader.getSystemClassLoader().equals(loader) && System.getProperty(ENABLED) == null) {
+                initializeWithoutEvents();
             }
         }
     }

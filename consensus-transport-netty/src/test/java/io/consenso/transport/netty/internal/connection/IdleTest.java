@@ -118,7 +118,6 @@ class IdleTest {
         }
     }
 
-    /** A released build with a long timeout behaves like this. */
     @Test
     @Tag("process")
     void aPeerThatOnlyAnswersPingsStays() throws IOException {
@@ -149,22 +148,28 @@ class IdleTest {
         }
     }
 
-    /** A released build with a short timeout sends no pings, and depends on these answers. */
     @Test
-    void aHeartbeatIsAnsweredButAnAnswerIsNot() throws IOException {
+    @Tag("process")
+    void aPingIsAnsweredAtOnceButAHeartbeatIsNot() throws IOException {
         startB(Duration.ofHours(1));
         try (FakePeer a = connectA()) {
-            a.heartbeat();
-            Bytes answer = Bytes.EMPTY;
-            for (int i = 0; i < 10 && answer.length() == 0; i++) {
-                answer = a.nextRecord().payload();
+            // Of its own accord, b sends a heartbeat every 375 ms.
+            long start = System.nanoTime();
+            for (int i = 0; i < 40; i++) {
+                ByteBuf ping = WireFormat.ping(UnpooledByteBufAllocator.DEFAULT);
+                a.raw(ByteBufUtil.getBytes(ping));
+                ping.release();
+                assertThat(a.nextRecord().group()).isEmpty();
             }
-            assertThat(answer.toArray()).containsExactly(0);
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
 
-            ByteBuf record = WireFormat.heartbeat(UnpooledByteBufAllocator.DEFAULT, answer);
-            a.raw(ByteBufUtil.getBytes(record));
-            record.release();
-            assertThat(a.nextRecord().payload()).isEqualTo(Bytes.EMPTY);
+            // Only a few of its own heartbeats arrive in this time. Answers would be thousands.
+            int received = 0;
+            for (long end = System.nanoTime() + 750_000_000; System.nanoTime() - end < 0; received++) {
+                a.heartbeat();
+                assertThat(a.nextRecord().group()).isEmpty();
+            }
+            assertThat(received).isLessThan(20);
         }
     }
 

@@ -24,21 +24,18 @@ final class ComparedMachine implements StateMachine {
     final CoordinationMachine machine = new CoordinationMachine();
     private final Map<Long, Integer> states;
     private final Guarantees guarantees;
-    private final boolean isOlderBuild;
     private final BooleanSupplier forgetsEvents;
     private long index;
 
     /**
      * @param states the checksum of the state before each compared entry; all replicas share this map
-     * @param isOlderBuild whether it answers only the {@link ReleasedQueries}
      * @param forgetsEvents whether it restores its own snapshot before the next entry, which leaves a gap in its events
      */
     ComparedMachine(
-            Map<Long, Integer> states, Guarantees guarantees, boolean isOlderBuild, BooleanSupplier forgetsEvents) {
+            Map<Long, Integer> states, Guarantees guarantees, BooleanSupplier forgetsEvents) {
         this.forgetsEvents = forgetsEvents;
         this.states = states;
         this.guarantees = guarantees;
-        this.isOlderBuild = isOlderBuild;
     }
 
     @Override
@@ -87,7 +84,7 @@ final class ComparedMachine implements StateMachine {
 
     @Override
     public Bytes query(Bytes query) {
-        return machine.query(isOlderBuild ? ReleasedQueries.knownPart(query) : query);
+        return machine.query(query);
     }
 
     @Override

@@ -59,7 +59,6 @@ public final class RecipeTrial {
     private final SimulatedCluster<ComparedMachine> cluster;
     private final boolean isBusy;
     private final int remotes;
-    private final boolean hasOlderBuilds;
     private final boolean hasGaps;
     private final Bytes value;
     private final Guarantees guarantees;
@@ -71,7 +70,6 @@ public final class RecipeTrial {
         ReplicaOptions options = options(random);
         isBusy = random.nextInt(3) == 0;
         remotes = isBusy || random.nextInt(3) == 0 ? 0 : 1 + 2 * random.nextInt(2);
-        hasOlderBuilds = remotes > 0 && random.nextInt(3) == 0;
         hasGaps = remotes > 0 && random.nextBoolean();
         // A remote client that is four such values behind gets its events in several pages.
         value = remotes > 0 && !hasGaps && random.nextBoolean() ? Bytes.wrap(new byte[1 << 16]) : Bytes.ofUtf8("v");
@@ -110,13 +108,10 @@ public final class RecipeTrial {
 
     private ComparedMachine machine(PeerId peer) {
         SimulatedNode node = simulation.node(peer);
-        boolean isOlderBuild = hasOlderBuilds
-                && simulation.random("build/" + peer + node.incarnations()).nextBoolean();
         RandomGenerator gaps = simulation.random("gaps/" + peer + node.incarnations());
         ComparedMachine machine = new ComparedMachine(
                 states,
                 guarantees,
-                isOlderBuild,
                 () -> hasGaps && guarantees.isBefore(Phase.HEALTHY) && gaps.nextInt(8) == 0);
         begin(node, node.incarnations(), machine.machine);
         return machine;

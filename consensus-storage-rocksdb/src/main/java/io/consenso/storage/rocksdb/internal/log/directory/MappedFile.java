@@ -2,112 +2,61 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.log.directory;
 
-import io.consenso.ForeignText;
 import io.consenso.storage.rocksdb.DurableFiles;
-import io.consenso.storage.rocksdb.internal.file.Logging;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
-import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
- * A file that is mapped to memory until it is closed. The JDK alone would leave that to the garbage collector, and until
- * then the volume cannot be unmounted. Thread-safe, because an access after the end of the mapping would crash the JVM.
+ * A file that is mapped to memory until it is closed. The mapping is not left to the garbage collector, because the volume
+ * could not be unmounted until then. Thread-safe. After the close, each access throws {@link IllegalStateException}.
  */
 final class MappedFile implements Closeable {
-    private static final Logger LOG = ForeignText.logger(Logging.NAME);
-
-    /** From this version of Java on, a mapping can belong to an arena. Later ones warn about {@code Unsafe}. */
-    private static final int ARENA_VERSION = 22;
-
     private final Path path;
-    private final AutoCloseable mapping;
-    private @Nullable MappedByteBuffer memory;
+    private final Arena arena;
+    private final MemorySegment memory;
 
-    private MappedFile(Path path, MappedByteBuffer memory, AutoCloseable mapping) {
+    private MappedFile(Path path, Arena arena, MemorySegment memory) {
         this.path = path;
+        this.arena = arena;
         this.memory = memory;
-        this.mapping = mapping;
     }
 
     /** Maps the first bytes of the file for writing. Extends a shorter file with zeros. */
     static MappedFile open(Path path, long bytes) throws IOException {
+        Arena arena = Arena.ofShared();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            if (Runtime.version().feature() >= ARENA_VERSION) {
-                return mapInArena(path, channel, bytes);
-            }
-            MappedByteBuffer memory = channel.map(MapMode.READ_WRITE, 0, bytes);
-            return new MappedFile(path, memory, () -> unmap(memory));
-        } catch (InvocationTargetException e) {
-            // Callers tell an interrupt from a fault of the disk by the type of the exception.
-            if (e.getCause() instanceof IOException cause) {
-                throw cause;
-            }
-            throw new IOException(path + " cannot be mapped: " + e.getCause(), e.getCause());
-        } catch (ReflectiveOperationException e) {
-            throw new IOException(path + " cannot be mapped: " + e, e);
+            return new MappedFile(path, arena, channel.map(MapMode.READ_WRITE, 0, bytes, arena));
+        } catch (Throwable t) {
+            arena.close();
+            throw t;
         }
     }
 
-    private static MappedFile mapInArena(Path path, FileChannel channel, long bytes)
-            throws ReflectiveOperationException {
-        Class<?> arenas = Class.forName("java.lang.foreign.Arena");
-        Object arena = arenas.getMethod("ofShared").invoke(null);
-        Object segment = FileChannel.class
-                .getMethod("map", MapMode.class, long.class, long.class, arenas)
-                .invoke(channel, MapMode.READ_WRITE, 0L, bytes, arena);
-        Object memory = Class.forName("java.lang.foreign.MemorySegment")
-                .getMethod("asByteBuffer")
-                .invoke(segment);
-        return new MappedFile(path, (MappedByteBuffer) memory, (AutoCloseable) arena);
-    }
-
-    private static void unmap(ByteBuffer memory) throws ReflectiveOperationException {
-        Class<?> unsafe = Class.forName("sun.misc.Unsafe");
-        Field instance = unsafe.getDeclaredField("theUnsafe");
-        instance.setAccessible(true);
-        unsafe.getMethod("invokeCleaner", ByteBuffer.class).invoke(instance.get(null), memory);
-    }
-
     synchronized void put(int at, byte[] bytes) {
-        memory().put(at, bytes);
+        MemorySegment.copy(bytes, 0, memory, ValueLayout.JAVA_BYTE, at, bytes.length);
     }
 
     synchronized void sync() throws IOException {
         try {
-            memory().force();
+            memory.force();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
         DurableFiles.flushDrive(path);
     }
 
-    private MappedByteBuffer memory() {
-        if (memory == null) {
-            throw new IllegalStateException("the file is closed");
-        }
-        return memory;
-    }
-
     @Override
     public synchronized void close() {
-        if (memory == null) {
-            return;
-        }
-        memory = null;
-        try {
-            mapping.close();
-        } catch (Exception e) {
-            LOG.warn("a file stays mapped until the garbage collector runs: {}", e.toString());
+        if (arena.scope().isAlive()) {
+            arena.close();
         }
     }
 }

@@ -196,10 +196,6 @@ public final class LogDatabase implements AutoCloseable {
         manifests.setProperty("max_manifest_file_size", "1");
         manifests.setProperty("max_manifest_space_amp_pct", "0");
         DBOptions db = DBOptions.getDBOptionsFromProps(manifests);
-        if (db == null && RocksDB.rocksdbVersion().getMajor() == 10) {
-            // Early versions lack the second option, and never let a manifest exceed the first one.
-            db = new DBOptions().setMaxManifestFileSize(1);
-        }
         if (db == null) {
             throw new IllegalStateException("this version of RocksDB cannot replace its manifest at each change");
         }

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.internal.state.cache;
 
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.lang.foreign.Arena;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,12 @@ public final class RowCache implements AutoCloseable {
     static final int SAMPLING = 256;
 
     private static final long SHARD_BYTES_MAX = (long) RowSegments.COUNT * RowSegments.SEGMENT_BYTES_MAX;
+
+    /**
+     * A shared arena counts neither against the JVM's limit on the heap nor against that on direct buffers, unlike an
+     * automatic one. Closing it pauses every thread of the JVM for a moment, so all shards use the same one.
+     */
+    private final Arena memory = Arena.ofShared();
 
     private final RowCacheShard[] shards;
     private final AtomicLong tables = new AtomicLong();
@@ -49,7 +56,7 @@ public final class RowCache implements AutoCloseable {
     public RowCache(long bytes) {
         shards = new RowCacheShard[Math.toIntExact(1 + (bytes - 1) / SHARD_BYTES_MAX)];
         for (int i = 0; i < shards.length; i++) {
-            shards[i] = new RowCacheShard((int) (bytes / shards.length));
+            shards[i] = new RowCacheShard(memory, (int) (bytes / shards.length));
         }
     }
 
@@ -87,11 +94,14 @@ public final class RowCache implements AutoCloseable {
         return shards[(int) (((key.hash >>> Integer.SIZE) * shards.length) >>> Integer.SIZE)];
     }
 
-    /** Frees the memory. */
+    /** Frees the memory. From now on, the cache keeps nothing. */
     @Override
-    public void close() {
+    public synchronized void close() {
         for (RowCacheShard shard : shards) {
-            shard.free();
+            shard.close();
+        }
+        if (memory.scope().isAlive()) {
+            memory.close();
         }
     }
 }

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.internal.state.cache;
 
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.lang.foreign.SegmentAllocator;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +48,10 @@ final class RowCacheShard {
     /** Stays set if an error, such as an overflow of the stack, has interrupted a change. The next call drops all rows. */
     private boolean isChanging;
 
-    RowCacheShard(int bytes) {
-        rows = new RowSegments(bytes);
+    private boolean isClosed;
+
+    RowCacheShard(SegmentAllocator memory, int bytes) {
+        rows = new RowSegments(memory, bytes);
     }
 
     synchronized @Nullable Row get(RowCache.Key key) {
@@ -64,7 +67,7 @@ final class RowCacheShard {
     }
 
     synchronized void offer(RowCache.Key key, byte @Nullable [] value, BooleanSupplier isCurrent) {
-        if (find(key) == RowSegments.NONE && isCurrent.getAsBoolean()) {
+        if (!isClosed && find(key) == RowSegments.NONE && isCurrent.getAsBoolean()) {
             hasDroppedRowReturned |= hasDropped((int) key.hash);
             isChanging = true;
             add(key, value, 0);
@@ -97,9 +100,10 @@ final class RowCacheShard {
         return Math.floorMod(hash / RowCache.SAMPLING, DROPPED_SLOTS);
     }
 
-    synchronized void free() {
+    /** Drops all rows and accepts no further ones, so that no later call touches the memory. */
+    synchronized void close() {
         clear();
-        rows.free();
+        isClosed = true;
     }
 
     private void clear() {

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.cache;
 
+import java.lang.foreign.SegmentAllocator;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.IntConsumer;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  *
  * <p>A large cache has thousands of these tables, and a small state spreads its rows over all of them. So the buckets and the
- * first segment with rows begin small, and grow.
+ * first segment with rows begin small, and grow. The memory that they outgrow stays allocated until the cache is closed.
  */
 final class RowSegments {
     static final int COUNT = 32;
@@ -42,8 +44,12 @@ final class RowSegments {
 
     private static final int FIRST_BUCKETS = 64;
 
+    /** The factor by which a segment grows. All its former sizes together are less than a seventh of the full size. */
+    private static final int GROWTH = 8;
+
+    private final SegmentAllocator memory;
     private final int segmentBytes;
-    private final @Nullable NativeBytes[] segments = new NativeBytes[COUNT];
+    private final @Nullable ByteBuffer[] segments = new ByteBuffer[COUNT];
 
     /** For each segment, how many of its bytes have rows. */
     private final int[] ends = new int[COUNT];
@@ -52,8 +58,12 @@ final class RowSegments {
     private int buckets;
     private int rowCount;
 
-    RowSegments(int bytes) {
-        segmentBytes = bytes / COUNT / Long.BYTES * Long.BYTES;
+    /** Creates a table that allocates at most so many bytes. */
+    RowSegments(SegmentAllocator memory, int bytes) {
+        this.memory = memory;
+        // This leaves two sevenths of a segment for the former sizes of the two segments that grow.
+        int share = bytes * (GROWTH - 1) / (COUNT * (GROWTH - 1) + 2);
+        segmentBytes = share / Long.BYTES * Long.BYTES;
     }
 
     static int segmentOf(int address) {
@@ -65,7 +75,7 @@ final class RowSegments {
     }
 
     private ByteBuffer bytesAt(int address) {
-        return Objects.requireNonNull(segments[segmentOf(address)]).buffer();
+        return Objects.requireNonNull(segments[segmentOf(address)]);
     }
 
     /** Returns the bytes that a row would take. The padding lets most values grow by a few digits in their place. */
@@ -102,30 +112,19 @@ final class RowSegments {
         rowCount = 0;
     }
 
-    /** Frees the memory of an empty table. */
-    void free() {
-        for (int segment = 0; segment < COUNT; segment++) {
-            replace(segment, null);
-        }
-    }
-
-    private void replace(int segment, @Nullable NativeBytes next) {
-        NativeBytes former = segments[segment];
-        segments[segment] = next;
-        if (former != null) {
-            former.free();
-        }
-    }
-
     /** Gives a segment memory for at least so many bytes, and keeps its rows. */
     private void grow(int segment, int bytes) {
-        NativeBytes former = segments[segment];
-        if (former == null || former.buffer().capacity() < bytes) {
-            var next = NativeBytes.allocate(segment > 1 ? segmentBytes : Math.min(segmentBytes, 2 * bytes));
-            if (former != null) {
-                next.buffer().put(0, former.buffer(), 0, ends[segment]);
+        ByteBuffer former = segments[segment];
+        if (former == null || former.capacity() < bytes) {
+            int size = segmentBytes;
+            while (segment <= 1 && size / GROWTH >= bytes) {
+                size /= GROWTH;
             }
-            replace(segment, next);
+            ByteBuffer next = memory.allocate(size, Long.BYTES).asByteBuffer().order(ByteOrder.nativeOrder());
+            if (former != null) {
+                next.put(0, former, 0, ends[segment]);
+            }
+            segments[segment] = next;
         }
     }
 

@@ -171,11 +171,7 @@ final class DatabaseSpace implements SharedSpace.Database {
 
     @Override
     public void abortCompactions() {
-        try {
-            call(handles -> abortAndResume(), false);
-        } catch (NoSuchMethodError e) {
-            LOG.debug("RocksDB {} cannot abort a compaction", RocksDB.rocksdbVersion(), e);
-        }
+        call(handles -> abortAndResume(), false);
     }
 
     private boolean abortAndResume() {

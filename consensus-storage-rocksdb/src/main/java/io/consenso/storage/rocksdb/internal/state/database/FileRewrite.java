@@ -63,9 +63,6 @@ public final class FileRewrite {
 
     /** Lets the next rewrite drop what the writes so far have deleted. */
     public void mark() throws IOException {
-        if (RocksDB.rocksdbVersion().getMajor() < 11) {
-            throw new IOException("it needs RocksDB 11 or newer, and the class path has " + RocksDB.rocksdbVersion());
-        }
         whileOpen(() -> sequence = db.getLatestSequenceNumber());
     }
 

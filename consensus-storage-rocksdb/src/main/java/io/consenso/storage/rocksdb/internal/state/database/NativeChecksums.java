@@ -43,7 +43,6 @@ public final class NativeChecksums {
     }
 
     private static boolean matchInTable(Path file) throws IOException {
-        TableFormat.requireReadable(file);
         try (var options = new Options();
                 var reader = new SstFileReader(
                         options.setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true)))) {

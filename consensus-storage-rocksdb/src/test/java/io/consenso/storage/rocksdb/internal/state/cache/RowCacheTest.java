@@ -8,6 +8,10 @@ import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.foreign.Arena;
+import java.lang.foreign.SegmentAllocator;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -32,11 +37,6 @@ class RowCacheTest {
     private static final byte[] VALUE = new byte[220];
 
     private final RowCache cache = new RowCache(MIB);
-
-    @BeforeAll
-    static void loadLibrary() {
-        RocksDB.loadLibrary();
-    }
 
     @AfterEach
     void close() {
@@ -191,6 +191,52 @@ class RowCacheTest {
     private static long residentBytes() throws IOException {
         return 4_096
                 * Long.parseLong(Files.readString(Path.of("/proc/self/statm")).split(" ", -1)[1]);
+    }
+
+    /** Applications choose the limit on direct buffers without the cache in mind. */
+    @Test
+    void itsMemoryDoesNotCountAsDirectBuffers() {
+        long before = directBytes();
+        try (var large = new RowCache(64 * MIB)) {
+            IntStream.range(0, 200_000).forEach(number -> large.offer(key(number), VALUE, () -> true));
+
+            assertThat(IntStream.range(0, 200_000)).allMatch(number -> large.get(key(number)) != null);
+            assertThat(directBytes() - before).isLessThan(16 * MIB);
+        }
+    }
+
+    private static long directBytes() {
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
+    }
+
+    @Test
+    void aShardAllocatesAtMostItsShareAlthoughItsSegmentsGrow() {
+        AtomicLong allocated = new AtomicLong();
+        try (Arena arena = Arena.ofConfined()) {
+            SegmentAllocator counting = (bytes, alignment) -> {
+                allocated.addAndGet(bytes);
+                return arena.allocate(bytes, alignment);
+            };
+            var shard = new RowCacheShard(counting, MIB);
+            IntStream.range(0, 100_000).forEach(number -> shard.offer(key(number), null, () -> true));
+        }
+
+        assertThat(allocated.get()).isBetween(MIB * 99L / 100, (long) MIB);
+    }
+
+    @Test
+    void aClosedCacheKeepsNothing() {
+        read(1);
+        cache.close();
+
+        cache.update(key(1), VALUE);
+        read(2);
+
+        assertThat(cache.get(key(1))).isNull();
+        assertThat(cache.get(key(2))).isNull();
     }
 
     @Test
