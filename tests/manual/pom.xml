@@ -32,7 +32,7 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
-      <artifactId>consensus-jackson2</artifactId>
+      <artifactId>consensus-jackson3</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

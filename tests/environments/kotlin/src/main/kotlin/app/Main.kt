@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package app
 
+import io.consenso.Bytes
 import io.consenso.Codec
 import io.consenso.PeerId
 import io.consenso.TypedGroup
@@ -35,8 +36,9 @@ fun main() {
     val data = Files.createTempDirectory("consenso-kotlin")
     val outcome = runCatching {
         checkCodecs()
-        checkRestart(Group(data.resolve("restart"), Raft.engine()))
-        checkUpgrade(Group(data.resolve("upgrade"), Paxos.engine()))
+        checkOldRow()
+        checkRestart(Group(data.resolve("raft"), Raft.engine()))
+        checkRestart(Group(data.resolve("paxos"), Paxos.engine()))
         println("all ${VALUES.size} values came back equal")
     }
     data.toFile().deleteRecursively()
@@ -59,14 +61,11 @@ private fun checkRestart(group: Group) {
     group.start { members -> members.forEach { member -> VALUES.forEach { expect(it, member.query(it).get()) } } }
 }
 
-/** Version 4 of the library gets the defaults in place of empty fields. Such a row keeps its meaning. */
-private fun checkUpgrade(group: Group) {
-    group.start(library = 4) { (member) -> expect(Pay(1000), member.propose(FREE).get()) }
-    group.start { (member) ->
-        expect(Pay(1000), member.query(Pay(1000)).get())
-        expect(FREE, member.propose(FREE).get())
-        expect(FREE, member.query(FREE).get())
-    }
+/** Version 4 of the library stored [FREE] without its empty fields, and read the defaults. Such a row keeps its meaning. */
+private fun checkOldRow() {
+    val row = Bytes.ofUtf8("""{"@type":"Pay","cents":1000}""")
+    expect(Pay(1000), JACKSON_2.decode(row))
+    expect(Pay(1000), JACKSON_3.decode(row))
 }
 
 private fun expect(expected: Any, actual: Any) = check(expected == actual) { "expected $expected, but got $actual" }
@@ -77,9 +76,9 @@ private class Group(private val data: Path, private val engine: EngineFactory<*>
     private val addresses = codecs.mapValues { ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")) }
         .entries.joinToString { (name, socket) -> socket.use { "$name=127.0.0.1:${it.localPort}" } }
 
-    /** Starts the members, runs the action once they have this version of the library, and stops them. */
-    fun start(library: Int = 5, action: (List<TypedGroup<Value, Value, Value, *>>) -> Unit) {
-        val options = ReplicaOptions.builder().libraryVersion(library).requestTimeout(TIMEOUT).build()
+    /** Starts the members, runs the action once they are ready, and stops them. */
+    fun start(action: (List<TypedGroup<Value, Value, Value, *>>) -> Unit) {
+        val options = ReplicaOptions.builder().requestTimeout(TIMEOUT).build()
         val open = ArrayDeque<AutoCloseable>()
         try {
             val members = codecs.map { (name, codec) ->
@@ -89,14 +88,7 @@ private class Group(private val data: Path, private val engine: EngineFactory<*>
                 val replica = node.replica("values").engine(engine).options(options).stateMachine(store)
                 Autopilot.start(replica, WantedMembers.of(addresses)).also(open::addFirst).replica() to store.schema()
             }
-            val deadline = System.nanoTime() + TIMEOUT.toNanos()
-            for ((replica) in members) {
-                replica.awaitReady(TIMEOUT)
-                while (replica.status().version().library() < library) {
-                    check(System.nanoTime() - deadline < 0) { "the group has not reached version $library" }
-                    Thread.sleep(50)
-                }
-            }
+            members.forEach { (replica) -> replica.awaitReady(TIMEOUT) }
             action(members.map { (replica, schema) -> replica.typed(schema) })
         } finally {
             open.forEach(AutoCloseable::close)
