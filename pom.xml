@@ -101,19 +101,20 @@
 
     <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <!-- Generated code needs a runtime at least as new as its compiler, so this stays in the oldest supported line. -->
-    <protoc.version>3.25.9</protoc.version>
+    <!-- Generated code refuses a runtime that is older than its compiler, and Spring Boot chooses the runtime of its
+         applications. So this must not exceed protobuf-java.version of spring-boot-dependencies. -->
+    <protoc.version>4.36.2</protoc.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- The testkit and jqwik use JUnit 5. Spring's test support needs 6, so the modules that import Boot's BOM get that. -->
     <junit.version>5.14.5</junit.version>
     <!-- Do not update: from 1.10 on, jqwik adds a clause on its use to its guide and a message to the output of tests. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jacoco.version>0.8.16</jacoco.version>
     <assertj.version>3.27.7</assertj.version>
-    <!-- That of AssertJ. -->
-    <bytebuddy.version>1.18.3</bytebuddy.version>
+    <bytebuddy.version>1.18.18</bytebuddy.version>
     <archunit.version>1.5.1</archunit.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -125,12 +126,9 @@
     <jackson3.version>3.3.1</jackson3.version>
     <jedis.version>8.0.2</jedis.version>
     <xz.version>1.13</xz.version>
-    <shedlock.version>7.12.0</shedlock.version>
-    <!-- The integrations are compiled against the oldest supported lines, and run on the newest ones too. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot.newest.version>4.2.1</spring-boot.newest.version>
-    <!-- That of the oldest supported Spring Boot. The same jar runs on Spring Integration 7. -->
-    <spring-integration.version>6.5.10</spring-integration.version>
+    <shedlock.version>7.13.0</shedlock.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -273,6 +271,11 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
+        <groupId>ch.qos.logback</groupId>
+        <artifactId>logback-core</artifactId>
+        <version>${logback.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
@@ -329,13 +332,10 @@
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-core</artifactId>
+        <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
@@ -343,9 +343,18 @@
         <version>${gson.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
-        <artifactId>jackson-databind</artifactId>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson3.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -509,7 +518,7 @@
                 <banDuplicatePomDependencyVersions/>
                 <bannedDependencies>
                   <excludes>
-                    <exclude>commons-logging:*</exclude>
+                    <exclude>commons-logging:*:(,1.3)</exclude>
                     <exclude>log4j:*</exclude>
                     <exclude>com.google.guava:guava:*:jar:compile</exclude>
                   </excludes>
@@ -553,7 +562,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
         <configuration>
-          <argLine>@{argLine} ${test.jvm} -Dio.netty.leakDetection.level=paranoid</argLine>
+          <argLine>@{argLine} ${test.jvm} --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- With -am, most modules have no such test. The profile "named-tests" checks the build as a whole. -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
@@ -637,25 +646,6 @@
 
   <profiles>
     <profile>
-      <!-- Generated code that is compiled against version 4 does not link with 3.25. The flatten plugin lets no
-           profile override a managed version, so users still get version 4; lab/check new-project checks that. -->
-      <id>oldest-protobuf</id>
-      <activation>
-        <file>
-          <exists>${basedir}/src/main/protobuf</exists>
-        </file>
-      </activation>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>com.google.protobuf</groupId>
-            <artifactId>protobuf-java</artifactId>
-            <version>${protoc.version}</version>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
-    </profile>
-    <profile>
       <!-- -Dpeers: also other consensus libraries, which lab/bench throughput compares with Consenso. -->
       <id>peers</id>
       <activation>
@@ -680,8 +670,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- -Pexecutables: builds the jars with all dependencies. Each module that has one continues this profile.
-           -Dquick is its name in the guides of earlier releases. -->
+      <!-- -Pexecutables: builds the jars with all dependencies. Each module that has one continues this profile. -->
       <id>executables</id>
     </profile>
     <profile>

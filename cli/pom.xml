@@ -106,23 +106,6 @@
     <profile>
       <!-- Like the other executable jars, this one is built with -Pexecutables. -->
       <id>executables</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <properties>
-        <cli.shade.skip>false</cli.shade.skip>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Released guides promise this jar after -DskipTests package, too. -->
-      <id>installation</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-        </property>
-      </activation>
       <properties>
         <cli.shade.skip>false</cli.shade.skip>
       </properties>

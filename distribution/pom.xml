@@ -23,6 +23,7 @@
       <exclusions>
         <exclusion><groupId>io.consenso</groupId><artifactId>consensus-coordination</artifactId></exclusion>
         <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>tools.jackson.core</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.assertj</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.junit.jupiter</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>

@@ -74,6 +74,10 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -205,11 +209,6 @@
     <profile>
       <!-- Only the scripts need the jar with all dependencies. They build it with -Pexecutables. -->
       <id>executables</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>

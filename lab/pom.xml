@@ -142,11 +142,6 @@
     <profile>
       <!-- Only the scripts need the jar with all dependencies. They build it with -Pexecutables. -->
       <id>executables</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>

@@ -22,7 +22,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <grpc.version>1.86.0</grpc.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.8</jetcd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
   </properties>
 
@@ -65,6 +65,10 @@
         </exclusion>
         <exclusion>
           <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -175,11 +179,6 @@
     <profile>
       <!-- Only the script needs the jar with all dependencies. It builds it with -Pexecutables. -->
       <id>executables</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>

@@ -22,10 +22,6 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Those of Boot, which the parent would replace. -->
-    <jackson.version>2.21.4</jackson.version>
-    <logback.version>1.5.34</logback.version>
-    <micrometer.version>1.15.12</micrometer.version>
   </properties>
 
   <dependencyManagement>
@@ -52,7 +48,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -60,7 +56,7 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
-      <artifactId>consensus-jackson2</artifactId>
+      <artifactId>consensus-jackson3</artifactId>
     </dependency>
     <dependency>
       <groupId>io.projectreactor</groupId>
@@ -85,17 +81,24 @@
 
   <build>
     <finalName>jobs</finalName>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
     <profile>
       <!-- Like the other examples, it gets a jar with all dependencies only with -Pexecutables. -->
       <id>executables</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>

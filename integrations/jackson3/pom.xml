@@ -23,7 +23,6 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson3.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -23,7 +23,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- The application chooses its version: 6 or 7. -->
+    <!-- The application chooses its version. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
@@ -113,31 +113,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- -Doldest-shedlock: runs the classes and the tests of the last build on ShedLock 6. -->
-      <id>oldest-shedlock</id>
-      <activation>
-        <property>
-          <name>oldest-shedlock</name>
-        </property>
-      </activation>
-      <properties>
-        <shedlock.version>6.6.1</shedlock.version>
-        <flatten.skip>true</flatten.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <skipMain>true</skipMain>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -17,12 +17,6 @@
   <properties>
     <!-- The lab waits for this module, whose tests mostly wait too. -->
     <forkCount>2</forkCount>
-    <!-- The parent manages these, which hides the versions of Boot. The tests need those of an application. -->
-    <micrometer.version>1.15.12</micrometer.version>
-    <jackson.version>2.21.4</jackson.version>
-    <logback.version>1.5.34</logback.version>
-    <!-- A module of Boot 4 would break the tests on Boot 3.5. -->
-    <hidden.from.tests>org.springframework.boot:spring-boot-health</hidden.from.tests>
   </properties>
 
   <dependencyManagement>
@@ -107,21 +101,8 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- The HealthIndicator of Boot 4. -->
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
-      <version>${spring-boot.newest.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <optional>true</optional>
     </dependency>
     <!-- The compiler warns if it cannot read the annotations of Actuator's Health. -->
     <dependency>
@@ -204,7 +185,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -234,12 +215,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <classpathDependencyExcludes>${hidden.from.tests}</classpathDependencyExcludes>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -251,34 +226,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- -Dnewest-boot: runs the classes and the tests of the last build on the newest Boot. -->
-      <id>newest-boot</id>
-      <activation>
-        <property>
-          <name>newest-boot</name>
-        </property>
-      </activation>
-      <properties>
-        <spring-boot.version>${spring-boot.newest.version}</spring-boot.version>
-        <micrometer.version>1.18.1</micrometer.version>
-        <logback.version>1.6.8</logback.version>
-        <flatten.skip>true</flatten.skip>
-        <hidden.from.tests>none:none</hidden.from.tests>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <skipMain>true</skipMain>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

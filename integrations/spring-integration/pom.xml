@@ -100,31 +100,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- -Dnewest-boot: runs the classes and the tests of the last build on Spring Integration 7. -->
-      <id>newest-boot</id>
-      <activation>
-        <property>
-          <name>newest-boot</name>
-        </property>
-      </activation>
-      <properties>
-        <spring-integration.version>7.2.1</spring-integration.version>
-        <flatten.skip>true</flatten.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <skipMain>true</skipMain>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -36,13 +36,6 @@
       <groupId>io.consenso</groupId>
       <artifactId>consensus-jackson3</artifactId>
       <scope>test</scope>
-      <!-- Jackson 2 brings a newer version of the annotations. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>jackson-annotations</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>

@@ -5,7 +5,6 @@ consenso.coordination.enabled: false
 server.address: 127.0.0.1 # the API has no authentication
 spring.http.client: {factory: jdk, connect-timeout: 5s, read-timeout: 5s, redirects: dont-follow}
 spring.lifecycle.timeout-per-shutdown-phase: 3s # an open event stream delays a shutdown for this long
-management.endpoint.health.probes.enabled: true
 management.endpoints.web.exposure.include: health, metrics
 ---
 spring.config.activate.on-profile: member

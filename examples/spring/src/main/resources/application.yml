@@ -1,4 +1,3 @@
-management.endpoint.health.probes.enabled: true
 management.endpoints.web.exposure.include: health, metrics
 ---
 spring.config.activate.on-profile: cluster

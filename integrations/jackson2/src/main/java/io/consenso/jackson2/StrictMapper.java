@@ -59,7 +59,7 @@ final class StrictMapper {
 
     private static JsonFactory factory() {
         return JsonFactory.builder()
-                // Double.toString gives other digits from JDK 19 on.
+                // The digits of a stored number must not depend on the JDK.
                 .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 // Whether the table of names overflows depends on a random seed and on earlier input.

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends GET requests to the API server over one connection. Thread-safe.
  *
- * <p>It uses a socket, because neither HTTP client of Java 17 closes an idle connection on request: the socket and a
- * thread remain. Also, {@code HttpClient} needs a third more CPU time for the first request, and a module that a
- * trimmed runtime may lack. {@code HttpsURLConnection} returns a body that is cut short as if it were complete.
+ * <p>It uses a socket, because {@code HttpClient} needs a third more CPU time for the first request, and a module that a
+ * trimmed runtime may lack. {@code HttpsURLConnection} cannot close an idle connection, and returns a body that is cut
+ * short as if it were complete.
  */
 final class ApiClient {
     private final InetSocketAddress server;

@@ -162,10 +162,20 @@ final class LockGroup {
     }
 
     static boolean isTemporary(@Nullable Throwable failure) {
-        return failure instanceof ConsensusException.NotLeader
-                || failure instanceof ConsensusException.OutcomeUnknown
-                || failure instanceof ConsensusException.Overloaded
-                || failure instanceof ConsensusException.NoSpace;
+        if (!(failure instanceof ConsensusException known)) {
+            return false;
+        }
+        return switch (known) {
+            case ConsensusException.NotLeader _,
+                    ConsensusException.OutcomeUnknown _,
+                    ConsensusException.Overloaded _,
+                    ConsensusException.NoSpace _ -> true;
+            case ConsensusException.ChangeRefused _,
+                    ConsensusException.NotSupported _,
+                    ConsensusException.TooLarge _,
+                    ConsensusException.Rejected _,
+                    ConsensusException.Halted _ -> false;
+        };
     }
 
     /**

@@ -6,7 +6,7 @@ import static io.consenso.examples.jobs.JobQueue.State.*;
 
 import io.consenso.*;
 import io.consenso.ConsensusException.Rejected;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.storage.rocksdb.state.*;
 import io.consenso.storage.rocksdb.state.TablePrefetcher;
 import java.util.*;
@@ -63,12 +63,12 @@ class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQue
     record Page(List<Job> jobs, Optional<String> next) implements Answer {}
 
     static final Schema<Change, Query, Answer, Job> SCHEMA = Schema.of(
-                    Jackson2Codec.of(Change.class), Jackson2Codec.of(Answer.class))
-            .withQueries(Jackson2Codec.of(Query.class))
-            .withEvents(Jackson2Codec.of(Job.class));
+                    Jackson3Codec.of(Change.class), Jackson3Codec.of(Answer.class))
+            .withQueries(Jackson3Codec.of(Query.class))
+            .withEvents(Jackson3Codec.of(Job.class));
 
     static final Table<String, Long> COUNTERS = Table.of("counters", String.class, Codec.LONG);
-    static final Table<Long, Job> JOBS = Table.of("jobs", Long.class, Jackson2Codec.of(Job.class));
+    static final Table<Long, Job> JOBS = Table.of("jobs", Long.class, Jackson3Codec.of(Job.class));
     static final TableIndex<String, Long, Job> BY_KEY = JOBS.index("by-key", String.class, job -> job.order.key);
     static final TableIndex<State, Long, Job> BY_STATE = JOBS.index("by-state", State.class, Job::state);
     static final TableIndex<String, Long, Job> BY_QUEUE = JOBS.index("by-queue", String.class, job -> job.order.queue);
@@ -92,11 +92,15 @@ class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQue
 
     @Override
     protected Answer answer(Query query, TableView view) {
-        if (query instanceof Find find) return find(view, find.id);
-        RowPage<Long, Job> page = query instanceof ByState by
-                ? view.page(BY_STATE.where(by.state), Math.max(1, Math.min(by.limit, 1000)), by.page)
-                : view.page(BY_QUEUE.where(((ByQueue) query).queue), 500, ((ByQueue) query).page);
-        return new Page(page.values(), page.next());
+        return switch (query) {
+            case Find(long id) -> find(view, id);
+            case ByState by -> page(view.page(BY_STATE.where(by.state), Math.clamp(by.limit, 1, 1000), by.page));
+            case ByQueue by -> page(view.page(BY_QUEUE.where(by.queue), 500, by.page));
+        };
+    }
+
+    private static Page page(RowPage<Long, Job> rows) {
+        return new Page(rows.values(), rows.next());
     }
 
     /** An {@link Enqueue} is not named here, because its key must last as long as its job. {@link #BY_KEY} finds it. */
@@ -111,23 +115,27 @@ class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQue
         require(!isNew || tables.version() >= 2, "TOO_EARLY", "the request needs version 2");
         require(!(change instanceof Lease) || tables.version() >= 3, "TOO_EARLY", "the request needs version 3");
         Step step = new Step(tables, context);
-        if (change instanceof Enqueue order) return step.enqueue(order);
-        if (change instanceof Claim claim) return step.claim(claim);
-        if (change instanceof Lease lease) return step.claim(lease.claim);
-        if (change instanceof Finish finish) return step.finish(find(tables, finish.id), finish);
-        if (change instanceof Due due) return step.due(find(tables, due.id));
-        if (change instanceof Revive revive) return step.move(find(tables, revive.id), READY, "", DEAD);
-        return step.move(find(tables, ((Cancel) change).id), DEAD, "cancelled", READY, RUNNING, WAITING);
+        return switch (change) {
+            case Enqueue order -> step.enqueue(order);
+            case Claim claim -> step.claim(claim);
+            case Lease lease -> step.claim(lease.claim);
+            case Finish finish -> step.finish(find(tables, finish.id), finish);
+            case Due(long id) -> step.due(find(tables, id));
+            case Revive(long id) -> step.move(find(tables, id), READY, "", DEAD);
+            case Cancel(long id) -> step.move(find(tables, id), DEAD, "cancelled", READY, RUNNING, WAITING);
+        };
     }
 
     @Override
     protected void prefetch(Change change, TablePrefetcher rows) {
-        if (change instanceof Enqueue order) rows.get(BY_KEY, order.key);
-        if (change instanceof Claim claim) rows.get(CLAIMABLE, claim.queue, job -> rows.timer("job/" + job.id));
-        if (change instanceof Lease lease) prefetch(lease.claim, rows);
-        if (change instanceof OfJob named) {
-            rows.get(JOBS, named.id());
-            rows.timer("job/" + named.id());
+        switch (change) {
+            case Enqueue order -> rows.get(BY_KEY, order.key);
+            case Claim claim -> rows.get(CLAIMABLE, claim.queue, job -> rows.timer("job/" + job.id));
+            case Lease lease -> prefetch(lease.claim, rows);
+            case OfJob named -> {
+                rows.get(JOBS, named.id());
+                rows.timer("job/" + named.id());
+            }
         }
     }
 

@@ -128,9 +128,12 @@ class JobService {
 
     @ExceptionHandler
     ProblemDetail failed(ConsensusException e) {
-        int status = e instanceof Overloaded ? 429 : e.mayBeApplied() ? 504 : 503;
-        if (e instanceof TooLarge) status = 413;
-        if (e instanceof Rejected r) status = r.code().map(STATUS::get).orElse(400);
+        int status = switch (e) {
+            case Rejected rejected -> rejected.code().map(STATUS::get).orElse(400);
+            case TooLarge _ -> 413;
+            case Overloaded _ -> 429;
+            default -> e.mayBeApplied() ? 504 : 503;
+        };
         return ProblemDetail.forStatusAndDetail(HttpStatusCode.valueOf(status), e.getMessage());
     }
 }

@@ -6,7 +6,7 @@ import static io.consenso.examples.jobs.ReleasedJobQueue.State.*;
 
 import io.consenso.*;
 import io.consenso.ConsensusException.Rejected;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.storage.rocksdb.state.*;
 import java.util.*;
 import org.jspecify.annotations.Nullable;
@@ -50,12 +50,12 @@ class ReleasedJobQueue
     record Page(List<Job> jobs, Optional<String> next) implements Answer {}
 
     static final Schema<Change, Query, Answer, Job> SCHEMA = Schema.of(
-                    Jackson2Codec.of(Change.class), Jackson2Codec.of(Answer.class))
-            .withQueries(Jackson2Codec.of(Query.class))
-            .withEvents(Jackson2Codec.of(Job.class));
+                    Jackson3Codec.of(Change.class), Jackson3Codec.of(Answer.class))
+            .withQueries(Jackson3Codec.of(Query.class))
+            .withEvents(Jackson3Codec.of(Job.class));
 
     static final Table<String, Long> COUNTERS = Table.of("counters", String.class, Codec.LONG);
-    static final Table<Long, Job> JOBS = Table.of("jobs", Long.class, Jackson2Codec.of(Job.class));
+    static final Table<Long, Job> JOBS = Table.of("jobs", Long.class, Jackson3Codec.of(Job.class));
     static final TableIndex<String, Long, Job> BY_KEY = JOBS.index("by-key", String.class, job -> job.order.key);
     static final TableIndex<State, Long, Job> BY_STATE = JOBS.index("by-state", State.class, Job::state);
     static final TableIndex<String, Long, Job> CLAIMABLE =
@@ -73,20 +73,25 @@ class ReleasedJobQueue
 
     @Override
     protected Answer answer(Query query, TableView view) {
-        if (query instanceof Find find) return find(view, find.id);
-        ByState by = (ByState) query;
-        RowPage<Long, Job> page = view.page(BY_STATE.where(by.state), Math.max(1, Math.min(by.limit, 1000)), by.page);
-        return new Page(page.values(), page.next());
+        return switch (query) {
+            case Find(long id) -> find(view, id);
+            case ByState by -> {
+                RowPage<Long, Job> page = view.page(BY_STATE.where(by.state), Math.clamp(by.limit, 1, 1000), by.page);
+                yield new Page(page.values(), page.next());
+            }
+        };
     }
 
     @Override
     protected Job apply(Change change, Tables tables, CommandContext<Change, Job> context) {
         Step step = new Step(tables, context);
-        if (change instanceof Enqueue order) return step.enqueue(order);
-        if (change instanceof Claim claim) return step.claim(claim);
-        if (change instanceof Finish finish) return step.finish(find(tables, finish.id), finish);
-        if (change instanceof Due due) return step.due(find(tables, due.id));
-        return step.move(find(tables, ((Revive) change).id), READY, "", DEAD);
+        return switch (change) {
+            case Enqueue order -> step.enqueue(order);
+            case Claim claim -> step.claim(claim);
+            case Finish finish -> step.finish(find(tables, finish.id), finish);
+            case Due(long id) -> step.due(find(tables, id));
+            case Revive(long id) -> step.move(find(tables, id), READY, "", DEAD);
+        };
     }
 
     private static Job find(TableReader tables, long id) {

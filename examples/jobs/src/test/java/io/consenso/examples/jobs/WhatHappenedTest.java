@@ -10,7 +10,7 @@ import io.consenso.Bytes;
 import io.consenso.examples.jobs.JobQueue.Claim;
 import io.consenso.examples.jobs.JobQueue.Find;
 import io.consenso.examples.jobs.JobQueue.Job;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.replay.LogReplay;
@@ -79,7 +79,7 @@ class WhatHappenedTest {
                             (step, line) -> assertThat(withoutTimes(step.toString()))
                                     .containsSubsequence(withoutTimes(line).split("\\.{3}", -1)));
 
-            Bytes row = Jackson2Codec.of(Job.class).encode(replay.ask(new Find(1)));
+            Bytes row = Jackson3Codec.of(Job.class).encode(replay.ask(new Find(1)));
             assertThat(withoutTimes(guide)).contains(withoutTimes(row.toUtf8()));
         }
     }

@@ -21,9 +21,9 @@ import org.springframework.web.bind.annotation.*;
 public class Shop {
     private static final Logger LOG = LoggerFactory.getLogger(Shop.class);
     private final TypedGroup<Long, ?, Long, ?> stock;
-    private final LockRegistry locks;
+    private final LockRegistry<?> locks;
 
-    Shop(TypedGroup<Long, ?, Long, ?> stock, LockRegistry locks) {
+    Shop(TypedGroup<Long, ?, Long, ?> stock, LockRegistry<?> locks) {
         this.stock = stock;
         this.locks = locks;
     }

@@ -16,6 +16,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -24,31 +26,15 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 final class ActuatorConfiguration {
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
-    @Conditional(Switches.OnHealth.class)
-    static final class Boot3 {
-        @Bean
-        @ConditionalOnMissingBean(name = "consensoHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator consensoHealthIndicator(Groups groups) {
-            return () -> {
-                HealthReport report = groups.report();
-                return org.springframework.boot.actuate.health.Health.status(report.status())
-                        .withDetails(report.details())
-                        .build();
-            };
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
     @Conditional(Switches.OnHealth.class)
-    static final class Boot4 {
+    static final class HealthComponent {
         @Bean
         @ConditionalOnMissingBean(name = "consensoHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator consensoHealthIndicator(Groups groups) {
+        HealthIndicator consensoHealthIndicator(Groups groups) {
             return () -> {
                 HealthReport report = groups.report();
-                return org.springframework.boot.health.contributor.Health.status(report.status())
+                return Health.status(report.status())
                         .withDetails(report.details())
                         .build();
             };

@@ -58,7 +58,7 @@ public final class Switches {
         }
     }
 
-    /** Stands in for {@code @ConditionalOnEnabledHealthIndicator}, whose package differs between Boot 3 and 4. */
+    /** Unlike {@code @ConditionalOnEnabledHealthIndicator}, accepts every spelling of a switch, and heeds groups. */
     static final class OnHealth extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -60,7 +60,7 @@
  * awaits a lock of the {@code LockRegistry} after 3 s, all locks stay until the lease ends. Each of these waits gets at
  * most a third of {@code shutdown-timeout}.
  *
- * <p>If a context is stopped but not closed, as Boot 4 does between tests, the replicas keep running.
+ * <p>If a context is stopped but not closed, as Boot does between tests, the replicas keep running.
  *
  * <h2>Health</h2>
  *

@@ -65,7 +65,6 @@ class ActuatorTest {
                         "management.server.port=0",
                         "spring.main.banner-mode=off",
                         "spring.main.lazy-initialization=" + id.equals("b"),
-                        "management.endpoint.health.probes.enabled=true",
                         "management.endpoint.health.show-details=always")
                 .run();
     }

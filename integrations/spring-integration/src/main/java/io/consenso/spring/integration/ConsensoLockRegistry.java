@@ -15,12 +15,12 @@ import org.springframework.integration.support.locks.LockRegistry;
  * Provides reentrant locks that all processes of a group share. It keeps nothing for a lock that no thread holds or waits
  * for, so there is nothing to expire.
  *
- * <p>With Spring Integration 7, refer to it as {@code LockRegistry<?>}. Its locks are no {@code DistributedLock}s: they
- * have no time to live, but last as long as the lease of the {@link Coordination}.
+ * <p>Its locks are no {@code DistributedLock}s: they have no time to live, but last as long as the lease of the {@link
+ * Coordination}.
  *
  * <p>Thread-safe. Use one registry in a process, because a lock is reentrant only within its registry.
  */
-public final class ConsensoLockRegistry implements LockRegistry {
+public final class ConsensoLockRegistry implements LockRegistry<ConsensoLock> {
     private static final int NAME_BYTES_MAX = 256;
 
     private final Coordination coordination;

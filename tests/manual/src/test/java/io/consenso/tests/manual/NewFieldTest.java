@@ -8,7 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
 import io.consenso.Schema;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.raft.Raft;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
@@ -28,7 +28,7 @@ class NewFieldTest {
     private static final class Released extends RocksStateMachine<Long, Bytes, Long, Bytes> {
         record OldJob(String queue, String text, long addedMillis) {}
 
-        static final Table<Long, OldJob> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(OldJob.class));
+        static final Table<Long, OldJob> JOBS = Table.of("jobs", Codec.LONG, Jackson3Codec.of(OldJob.class));
 
         Released() {
             super(SCHEMA, JOBS);
@@ -42,7 +42,7 @@ class NewFieldTest {
     }
 
     private static final class Changed extends RocksStateMachine<Long, Bytes, Long, Bytes> {
-        static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(Job.class));
+        static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson3Codec.of(Job.class));
 
         Changed() {
             super(SCHEMA, JOBS);

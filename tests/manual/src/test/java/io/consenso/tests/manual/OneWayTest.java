@@ -57,7 +57,7 @@ class OneWayTest {
                 .flatMap(row -> Stream.of(row.cell("other way").split(", with .*|, ")))
                 .map(name -> name.replaceFirst(" of .*", ""))
                 .toList();
-        assertThat(names).contains("DiskState", "joinOrFound", "kv add", "--replace-lost-storage");
+        assertThat(names).contains("DiskState", "joinOrFound");
 
         assertThat(Page.all())
                 .filteredOn(

@@ -12,7 +12,7 @@ import io.consenso.CommandContext;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.PeerId;
 import io.consenso.Schema;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RepairTest {
     private static final PeerId SELF = PeerId.of("a");
     private static final Schema<Deposit, Bytes, Long, Bytes> SCHEMA =
-            Schema.of(Jackson2Codec.of(Deposit.class), Codec.LONG);
+            Schema.of(Jackson3Codec.of(Deposit.class), Codec.LONG);
     private static final Table<String, Long> BALANCES = Table.of("balances", String.class, Codec.LONG);
 
     private final Path data;

@@ -7,7 +7,7 @@ import io.consenso.Codec;
 import io.consenso.CommandContext;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.Schema;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.Tables;
@@ -19,7 +19,7 @@ class Orders extends RocksStateMachine<Orders.Change, Bytes, String, Bytes> {
 
     record Pay(String order) implements Change {}
 
-    static final Schema<Change, Bytes, String, Bytes> SCHEMA = Schema.of(Jackson2Codec.of(Change.class), Codec.UTF8);
+    static final Schema<Change, Bytes, String, Bytes> SCHEMA = Schema.of(Jackson3Codec.of(Change.class), Codec.UTF8);
 
     Orders() {
         super(SCHEMA, ORDERS);
@@ -27,13 +27,14 @@ class Orders extends RocksStateMachine<Orders.Change, Bytes, String, Bytes> {
 
     @Override
     protected String apply(Change change, Tables tables, CommandContext<Change, Bytes> context) {
-        if (change instanceof Place place) {
-            return place(place, tables, context);
-        } else if (change instanceof Pay pay) {
-            return pay(pay.order(), tables, context);
-        }
-        tables.delete(ORDERS, ((Expire) change).order());
-        return "expired";
+        return switch (change) {
+            case Place place -> place(place, tables, context);
+            case Pay(String order) -> pay(order, tables, context);
+            case Expire(String order) -> {
+                tables.delete(ORDERS, order);
+                yield "expired";
+            }
+        };
     }
 
     // tag::ids[]
@@ -43,7 +44,7 @@ class Orders extends RocksStateMachine<Orders.Change, Bytes, String, Bytes> {
 
     record Order(String article, long deadlineMillis, boolean isPaid) {}
 
-    static final Table<String, Order> ORDERS = Table.of("orders", String.class, Jackson2Codec.of(Order.class));
+    static final Table<String, Order> ORDERS = Table.of("orders", String.class, Jackson3Codec.of(Order.class));
 
     private static String idOf(Place place) {
         if (place.key() == null || place.key().isEmpty()) {

@@ -6,7 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
 import io.consenso.Schema;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.Tables;
@@ -17,7 +17,7 @@ final class Outbox extends RocksStateMachine<Outbox.Change, Bytes, String, Outbo
     sealed interface Change {}
 
     static final Schema<Change, Bytes, String, Notice> SCHEMA =
-            Schema.of(Jackson2Codec.of(Change.class), Codec.UTF8).withEvents(Jackson2Codec.of(Notice.class));
+            Schema.of(Jackson3Codec.of(Change.class), Codec.UTF8).withEvents(Jackson3Codec.of(Notice.class));
 
     Outbox() {
         super(SCHEMA, QUEUES);
@@ -37,26 +37,30 @@ final class Outbox extends RocksStateMachine<Outbox.Change, Bytes, String, Outbo
 
     record Slot(String receiver, long number) {}
 
-    static final Table<Slot, Notice> QUEUES = Table.of("outbox", Slot.class, Jackson2Codec.of(Notice.class));
+    static final Table<Slot, Notice> QUEUES = Table.of("outbox", Slot.class, Jackson3Codec.of(Notice.class));
 
     @Override
     protected String apply(Change change, Tables tables, CommandContext<Change, Notice> context) {
-        if (change instanceof Notice notice) {
-            var last = tables.scan(QUEUES.where(notice.receiver()).descending()).findFirst();
-            long number = last.map(row -> row.getKey().number() + 1).orElse(0L);
-            tables.put(QUEUES, new Slot(notice.receiver(), number), notice);
-            if (last.isEmpty()) {
-                emitFirst(notice.receiver(), 1_000, tables, context);
+        switch (change) {
+            case Notice notice -> {
+                var queue = QUEUES.where(notice.receiver());
+                var last = tables.scan(queue.descending()).findFirst();
+                long number = last.map(row -> row.getKey().number() + 1).orElse(0L);
+                tables.put(QUEUES, new Slot(notice.receiver(), number), notice);
+                if (last.isEmpty()) {
+                    emitFirst(notice.receiver(), 1_000, tables, context);
+                }
             }
-        } else if (change instanceof Delivered done) {
-            var first = tables.scan(QUEUES.where(done.receiver())).findFirst();
-            if (first.isPresent() && first.get().getValue().id().equals(done.id())) {
-                tables.delete(QUEUES, first.get().getKey());
-                context.cancel("outbox/" + done.receiver());
-                emitFirst(done.receiver(), 1_000, tables, context);
+            case Delivered(String receiver, String id) -> {
+                var first = tables.scan(QUEUES.where(receiver)).findFirst();
+                if (first.isPresent() && first.get().getValue().id().equals(id)) {
+                    tables.delete(QUEUES, first.get().getKey());
+                    context.cancel("outbox/" + receiver);
+                    emitFirst(receiver, 1_000, tables, context);
+                }
             }
-        } else if (change instanceof Retry retry) {
-            emitFirst(retry.receiver(), Math.min(2 * retry.pauseMillis(), 600_000), tables, context);
+            case Retry(String receiver, long pauseMillis) ->
+                emitFirst(receiver, Math.min(2 * pauseMillis, 600_000), tables, context);
         }
         return "ok";
     }
