@@ -8,11 +8,10 @@ sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de
 wrapper=${MAVEN_USER_HOME:-$HOME/.m2}/wrapper
 mvn=$wrapper/apache-maven-$version/bin/mvn
 
-# pom.xml demands JDK 25. An older one passes here, because this script also builds applications on the oldest supported JDK.
 has_jdk() {
   local major
   major=$("${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p') || return 1
-  [[ ${major:-0} -ge 17 ]]
+  [[ ${major:-0} -ge 25 ]]
 }
 
 has_maven() {
@@ -51,7 +50,7 @@ elif [[ ! -x $mvn ]] && ! command -v curl >/dev/null; then
   packages+=(curl ca-certificates)
 fi
 if ((${#packages[@]})) && ! { install_packages "${packages[@]}" && has_jdk; }; then
-  echo "mvnw: packages are missing: sudo apt-get install ${packages[*]} (or install any JDK from 25 on, and curl)" >&2
+  echo "mvnw: packages are missing: sudo apt-get install ${packages[*]} (or set JAVA_HOME to any JDK from 25 on, and install curl)" >&2
   exit 1
 fi
 [[ $mvn == mvn || -x $mvn ]] || download_maven
