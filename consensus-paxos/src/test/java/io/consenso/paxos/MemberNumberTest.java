@@ -4,7 +4,6 @@ package io.consenso.paxos;
 
 import static io.consenso.paxos.EngineHarness.N1;
 import static io.consenso.paxos.EngineHarness.N2;
-import static io.consenso.paxos.EngineHarness.N3;
 import static io.consenso.paxos.EngineHarness.N4;
 import static io.consenso.paxos.EngineHarness.THREE;
 import static io.consenso.paxos.EngineHarness.accepted;
@@ -12,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.internal.wire.Ballot;
 import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineCluster;

@@ -29,7 +29,6 @@ import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.coordination.service.proto.Done;
 import io.consenso.coordination.service.proto.Enter;
 import io.consenso.coordination.service.proto.Events;
-import io.consenso.coordination.service.proto.EventsQuery;
 import io.consenso.coordination.service.proto.Expire;
 import io.consenso.coordination.service.proto.Leave;
 import io.consenso.coordination.service.proto.LeaveReply;
@@ -238,7 +237,8 @@ public final class CoordinationMachine implements StateMachine {
 
     private Events events(ChangesQuery query) {
         if (!query.hasEvents()) {
-            throw new IllegalArgumentException("the client is too old to follow this group; upgrade it to 0.8 or newer");
+            throw new IllegalArgumentException(
+                    "the client is too old to follow this group; upgrade it to 0.8 or newer");
         }
         return events.answer(query.getEvents());
     }

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
-import io.consenso.ForeignText;
-
 /** Receives the changes of a {@link SharedMap}, one at a time. While a call blocks, changes wait. An exception is logged. */
 public interface MapWatcher {
     /** An entry has changed. Called once for each change, in the order of the log. */

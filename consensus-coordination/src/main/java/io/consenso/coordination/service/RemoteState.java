@@ -342,8 +342,7 @@ final class RemoteState {
 
     /** Pauses the queries. Returns false if no later query can succeed. */
     private synchronized boolean rest(Throwable failure, Poll poll) {
-        if (failure instanceof ConsensusException.TooLarge
-                && poll.query().hasAfter()) {
+        if (failure instanceof ConsensusException.TooLarge && poll.query().hasAfter()) {
             needsState = true;
         } else if (!CoordinationClient.isTemporary(failure)) {
             return false;

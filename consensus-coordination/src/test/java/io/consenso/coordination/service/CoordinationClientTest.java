@@ -529,6 +529,9 @@ class CoordinationClientTest {
                 public void onChange(MapChange change) {
                     changes.add(change);
                 }
+
+                @Override
+                public void onMissedChanges() {}
             }));
             log.await(() -> client.map(name).put(name, Bytes.EMPTY));
             log.await(() -> client.lock(name).acquire(LONG));

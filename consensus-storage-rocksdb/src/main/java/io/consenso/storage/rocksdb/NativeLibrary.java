@@ -8,7 +8,6 @@ import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.NativeUnpacker;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
-import io.consenso.storage.rocksdb.internal.file.TableFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

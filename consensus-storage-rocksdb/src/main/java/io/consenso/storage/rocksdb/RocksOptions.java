@@ -2,9 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
-import io.consenso.PeerId;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /** Settings of a {@link RocksStorage}. The limits are for all groups together. */
 public final class RocksOptions {

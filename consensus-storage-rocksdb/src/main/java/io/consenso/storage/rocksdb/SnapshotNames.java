@@ -7,8 +7,6 @@ import io.consenso.SnapshotMeta;
 import io.consenso.storage.rocksdb.internal.file.OldSnapshotNames;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -54,7 +54,8 @@ final class NettyVersions {
         }
         for (String version : artifactByVersion.keySet()) {
             if (!isSupported(version)) {
-                throw new IOException("the class path has Netty " + version + ", but Consenso needs 4.2 or a later 4.x; import netty-bom to choose one");
+                throw new IOException("the class path has Netty " + version
+                        + ", but Consenso needs 4.2 or a later 4.x; import netty-bom to choose one");
             }
         }
         String message = artifactByVersion.entrySet().stream()

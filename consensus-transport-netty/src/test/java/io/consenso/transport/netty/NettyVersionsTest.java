@@ -51,7 +51,9 @@ class NettyVersionsTest {
     @ValueSource(strings = {"4.0.56.Final", "4.1.100.Final", "5.0.0.Alpha2"})
     void anUnsupportedVersionIsRefusedWithTheSupportedOnes(String version) {
         assertThatThrownBy(() -> checkWithBuffers(version, "io/netty/buffer/ByteBuf"))
-                .hasMessage("the class path has Netty %s, but Consenso needs 4.2 or a later 4.x; import netty-bom to choose one", version);
+                .hasMessage(
+                        "the class path has Netty %s, but Consenso needs 4.2 or a later 4.x; import netty-bom to choose one",
+                        version);
     }
 
     @Test

@@ -15,13 +15,13 @@ import io.consenso.client.ClientOptions;
 import io.consenso.client.StateDigest;
 import io.consenso.coordination.service.Coordination;
 import io.consenso.coordination.service.CoordinationMachine;
-import io.consenso.coordination.service.proto.ChangesQuery;
-import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.coordination.service.Grant;
 import io.consenso.coordination.service.LeaderLatch;
 import io.consenso.coordination.service.MapChange;
 import io.consenso.coordination.service.MapWatcher;
+import io.consenso.coordination.service.proto.ChangesQuery;
+import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.simulation.LinkOptions;
@@ -33,10 +33,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -196,7 +194,8 @@ class RemoteCoordinationTest {
     }
 
     private void start(Protocol protocol, UnaryOperator<ReplicaOptions.Builder> options) {
-        cluster = SimulatedCluster.ofEach(simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, peer -> new Wrapper())
+        cluster = SimulatedCluster.ofEach(
+                        simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, peer -> new Wrapper())
                 .options(options.apply(ReplicaOptions.builder().servesClients(true))
                         .build())
                 .start();
@@ -444,6 +443,9 @@ class RemoteCoordinationTest {
                     open.map("map").watchPrefix("", wide);
                 }
             }
+
+            @Override
+            public void onMissedChanges() {}
         }));
         await(writer.put());
         simulation.run(SOON);

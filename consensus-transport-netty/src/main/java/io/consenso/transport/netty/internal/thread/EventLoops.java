@@ -4,7 +4,6 @@ package io.consenso.transport.netty.internal.thread;
 
 import io.consenso.internal.memory.DirectMemory;
 import io.consenso.spi.Surroundings;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -12,7 +11,6 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
@@ -68,7 +66,10 @@ public record EventLoops(
     public static EventLoops startNio(int threads, Duration polling, ThreadFactory factory) {
         return new EventLoops(
                 new LendingEventLoop.Group(
-                        threads, polling, factory, select -> NioIoHandler.newFactory(SelectorProvider.provider(), select)),
+                        threads,
+                        polling,
+                        factory,
+                        select -> NioIoHandler.newFactory(SelectorProvider.provider(), select)),
                 NioSocketChannel::new,
                 NioServerSocketChannel::new);
     }

@@ -31,8 +31,7 @@ final class ComparedMachine implements StateMachine {
      * @param states the checksum of the state before each compared entry; all replicas share this map
      * @param forgetsEvents whether it restores its own snapshot before the next entry, which leaves a gap in its events
      */
-    ComparedMachine(
-            Map<Long, Integer> states, Guarantees guarantees, BooleanSupplier forgetsEvents) {
+    ComparedMachine(Map<Long, Integer> states, Guarantees guarantees, BooleanSupplier forgetsEvents) {
         this.forgetsEvents = forgetsEvents;
         this.states = states;
         this.guarantees = guarantees;

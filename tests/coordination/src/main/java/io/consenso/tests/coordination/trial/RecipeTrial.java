@@ -110,9 +110,7 @@ public final class RecipeTrial {
         SimulatedNode node = simulation.node(peer);
         RandomGenerator gaps = simulation.random("gaps/" + peer + node.incarnations());
         ComparedMachine machine = new ComparedMachine(
-                states,
-                guarantees,
-                () -> hasGaps && guarantees.isBefore(Phase.HEALTHY) && gaps.nextInt(8) == 0);
+                states, guarantees, () -> hasGaps && guarantees.isBefore(Phase.HEALTHY) && gaps.nextInt(8) == 0);
         begin(node, node.incarnations(), machine.machine);
         return machine;
     }

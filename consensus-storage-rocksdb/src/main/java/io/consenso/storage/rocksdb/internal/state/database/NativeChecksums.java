@@ -3,7 +3,6 @@
 package io.consenso.storage.rocksdb.internal.state.database;
 
 import io.consenso.storage.rocksdb.internal.file.NativePath;
-import io.consenso.storage.rocksdb.internal.file.TableFormat;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

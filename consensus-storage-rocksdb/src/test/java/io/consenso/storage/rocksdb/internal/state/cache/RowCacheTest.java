@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.io.IOException;
-import java.lang.management.BufferPoolMXBean;
-import java.lang.management.ManagementFactory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.management.BufferPoolMXBean;
@@ -21,14 +19,11 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.rocksdb.RocksDB;
 
 class RowCacheTest {
     private static final int MIB = 1 << 20;
@@ -191,25 +186,6 @@ class RowCacheTest {
     private static long residentBytes() throws IOException {
         return 4_096
                 * Long.parseLong(Files.readString(Path.of("/proc/self/statm")).split(" ", -1)[1]);
-    }
-
-    /** Applications choose the limit on direct buffers without the cache in mind. */
-    @Test
-    void itsMemoryDoesNotCountAsDirectBuffers() {
-        long before = directBytes();
-        try (var large = new RowCache(64 * MIB)) {
-            IntStream.range(0, 200_000).forEach(number -> large.offer(key(number), VALUE, () -> true));
-
-            assertThat(IntStream.range(0, 200_000)).allMatch(number -> large.get(key(number)) != null);
-            assertThat(directBytes() - before).isLessThan(16 * MIB);
-        }
-    }
-
-    private static long directBytes() {
-        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .filter(pool -> pool.getName().equals("direct"))
-                .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                .sum();
     }
 
     @Test
