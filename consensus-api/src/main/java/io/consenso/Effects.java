@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * are part of the snapshots.
  *
  * <p>Call the methods only while the replica applies the log: in {@code apply}, {@code applyUpdate}, {@code
- * applyPart}, {@code sessionExpired} and {@code historyBegan}, and from version 4 of the library on in {@code versionRaised} and {@code
+ * applyPart}, {@code sessionExpired} and {@code historyBegan}, and in {@code versionRaised} and {@code
  * applyPart}. Elsewhere they throw {@link IllegalStateException}, and
  * {@link #digest} does nothing. Past a limit, they throw {@link ConsensusException.Rejected}. The limits are constants,
  * because they must be equal on all replicas.
@@ -48,7 +48,7 @@ public interface Effects {
      * again with its whole time. So it is late after a fail-over, a restart or a restore. It no longer starts again once
      * leaders have counted three times its length. In one entry, lease timers fire after the others.
      *
-     * @throws ConsensusException.Rejected if the group has not reached version 4 of the library
+     *
      * @throws UnsupportedOperationException by default; a class that wraps the effects must forward this method
      */
     default void scheduleLease(String name, long leaseMillis, Bytes command) {

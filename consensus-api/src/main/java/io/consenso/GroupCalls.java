@@ -40,7 +40,7 @@ public interface GroupCalls {
     /**
      * Runs a named consumer of the change feed until the replica is closed. Make the same call on every member; only the
      * leader calls its handler. The group stores the position, and the next leader continues there. A new consumer begins
-     * with the oldest event that is kept. It waits until the group has version 4 of the library.
+     * with the oldest event that is kept.
      *
      * <p>Each event is handled at least once, and in order. The position is stored 100 ms after an event, and a handler is
      * never more than 256 events ahead of it. So a new leader repeats at most that many. A former leader that is cut off

@@ -7,8 +7,8 @@ package io.consenso;
  * recovery from a lost majority each begin a new history, in which acknowledged commands may be missing and log indexes
  * may have other entries.
  *
- * @param groupId a random number that the group draws after it is formed, and keeps in all its histories. 0 until the
- *     group has version 3 of the library and this process has learned the number
+ * @param groupId a random number that the group draws after it is formed, and keeps in all its histories. 0 until
+ *     the leader has logged the number and this process has learned it
  * @param historyId a random number for each restore and recovery; 0 in the first history
  */
 public record GroupIdentity(long groupId, long historyId) {

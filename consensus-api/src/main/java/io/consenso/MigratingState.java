@@ -15,7 +15,7 @@ import java.util.Set;
  * commands note the rows that must be converted again, and switch in {@code versionRaised}.
  *
  * <p>A part is applied to exactly the state on which it was planned. The methods are called one at a time, like the other
- * methods of the state. Migrations need version 4 of the library.
+ * methods of the state.
  */
 public interface MigratingState {
     /**
@@ -63,7 +63,7 @@ public interface MigratingState {
     }
 
     /**
-     * Checks that this build can apply the last part and then raise the version. From version 5 of the library on, it runs
+     * Checks that this build can apply the last part and then raise the version. It runs
      * on every replica before that part is logged, after {@link #checkProgress} has returned true. It must not change the
      * replicated state. An exception stops the migration, and the leader asks again later.
      */

@@ -10,8 +10,7 @@ import java.util.Optional;
  * @param version the version of the application that takes effect at the end
  * @param rowsDone how many rows the parts have covered. A row counts again if a command has changed it since
  * @param rowsLeft an estimate of the remaining rows; 0 before the first part
- * @param problem why the migration does not advance. Below version 5 of the library, only the leader knows that a step
- *     has failed
+ * @param problem why the migration does not advance
  */
 public record MigrationStatus(int version, long rowsDone, long rowsLeft, Optional<String> problem) {
     /** Returns a line for operators. */

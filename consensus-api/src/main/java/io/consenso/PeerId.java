@@ -7,8 +7,7 @@ import java.util.regex.Pattern;
 /**
  * The name of a replica, unique within its cluster. It is not an address.
  *
- * @param value 1 to 253 characters, like a host name: letters, digits, {@code .}, {@code _} and {@code -}. More than 64
- *     need version 3 of the library on all members and clients of a group
+ * @param value 1 to 253 characters, like a host name: letters, digits, {@code .}, {@code _} and {@code -}
  */
 public record PeerId(String value) implements Comparable<PeerId> {
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._-]{1,253}");

@@ -47,7 +47,7 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * <p>Commands wait until it returns, so convert a large state in a {@linkplain MigratingState migration}; the call then
      * follows its last part. An exception halts the replica before the version takes effect. A corrected build continues
      * at the same entry. The exception is only logged before the first command of a group, before {@link #restore}, and in
-     * entries below version 4 of the library.
+     * the replay of a log of release 0.3 or earlier.
      */
     default void versionRaised(int version) {}
 
@@ -55,8 +55,7 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * Called when a new {@linkplain GroupIdentity history} begins, after a backup was restored or a lost majority was
      * recovered. Acknowledged commands may be missing, so numbers that the state machine gives out, such as order numbers
      * or fencing tokens, may already be in use. It can skip them here. Every replica calls this method at the same position,
-     * before the first command of the new history. A group that is held below version 3 of the library gets the call when
-     * its version rises. It must be deterministic. An exception is logged.
+     * before the first command of the new history.  It must be deterministic. An exception is logged.
      *
      * @param timeMillis the wall clock of the leader, equal on all replicas
      */

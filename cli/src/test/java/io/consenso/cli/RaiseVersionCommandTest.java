@@ -44,7 +44,7 @@ class RaiseVersionCommandTest {
             }
             start(node, 2).awaitReady(Duration.ofMinutes(1));
 
-            assertThat(run(0, "status")).contains("Build of a: 2 (library 4); version in effect: 1 (library 4)");
+            assertThat(run(0, "status")).contains("Build of a: 2 (library 6); version in effect: 1 (library 6)");
             assertThat(run(0, "status", "--json"))
                     .contains(
                             "\"build\":{\"library\":4,\"application\":2}",
@@ -59,16 +59,16 @@ class RaiseVersionCommandTest {
         try (PartitionedNodes nodes = new PartitionedNodes(directory)) {
             nodes.copies = 1;
             int library = ReplicaOptions.defaults().libraryVersion();
-            nodes.options.libraryVersion(4);
+
             nodes.found("a");
             nodes.writeValues("a");
             nodes.stop("a");
-            nodes.options.libraryVersion(library).version(2).autoRaiseVersion(false);
+            nodes.options.version(2).autoRaiseVersion(false);
             nodes.found("a");
 
             assertThat(nodes.run(0, "status @a"))
-                    .contains("in effect: 1 (library 4)", "The partitions keep version 1 (library 4): ");
-            assertThat(nodes.run(0, "status @a --group orders.directory")).contains("in effect: 1 (library 4)");
+                    .contains("in effect: 1 (library 6)", "The partitions keep version 1 (library 6): ");
+            assertThat(nodes.run(0, "status @a --group orders.directory")).contains("in effect: 1 (library 6)");
             assertThat(nodes.run(0, "raise-version @a")).startsWith("Partitions 0-3: the version is raised to 2");
             assertThat(nodes.run(0, "status @a --group orders.directory --json"))
                     .contains("\"version\":{\"library\":" + library);
@@ -82,7 +82,6 @@ class RaiseVersionCommandTest {
                 .options(ReplicaOptions.builder()
                         .servesClients(true)
                         .version(version)
-                        .libraryVersion(4)
                         .autoRaiseVersion(false)
                         .requestTimeout(Duration.ofMinutes(1))
                         .build())

@@ -50,8 +50,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.PlainTableConfig;
 
@@ -210,14 +208,11 @@ final class StateCommandsTest {
         assertThat(onBackup(0, "get blobs d").strip().length()).isEqualTo(9_000_003);
     }
 
-    /** With version 3 of the library, the timers are in the heap, and there are no leases. */
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void showsTimers(int library) throws IOException {
-        options.libraryVersion(library);
+    @Test
+    void showsTimers() throws IOException {
         start(1, replica -> {});
-        PartitionedNodes.until(() -> replicas.get(0).status().version().library() == library);
-        write("timers hold/ 600", library == 3 ? "timers other 1" : "lease other 3600000");
+
+        write("timers hold/ 600", "lease other 3600000");
         run(0, "backup DIR/backup");
 
         assertThat(rows("scan --timers"))
@@ -225,7 +220,7 @@ final class StateCommandsTest {
                 .doesNotHaveDuplicates()
                 .last()
                 .asString()
-                .contains(library == 3 ? "other0" : "other  lease of 3600000 ms  end");
+                .contains("other  lease of 3600000 ms  end");
         assertThat(rows("scan --timers --prefix hold/59 --limit 5"))
                 .hasSize(5)
                 .allMatch(line -> line.startsWith("hold/59"));

@@ -45,7 +45,7 @@ import java.util.function.Function;
  * operations except those that read the status need the certificate of an administrator.
  *
  * <p>It is enough to reach one member. After half a second, that one forwards the calls for the leader and for the other
- * members, if both have version 3 of the library. Thread-safe.
+ * members. Thread-safe.
  */
 public final class Admin implements GroupAdmin {
     private static final int CHUNK_BYTES_MIN = 16 << 10;
@@ -188,7 +188,7 @@ public final class Admin implements GroupAdmin {
 
     /**
      * Lets all members digest their whole states at one entry and compare the digests. Returns the index of that entry,
-     * for {@link #checked}. Commands continue meanwhile. Fails with {@code ChangeRefused} below version 3 of the library.
+     * for {@link #checked}. Commands continue meanwhile.
      */
     public CompletableFuture<Long> check() {
         return client.call(

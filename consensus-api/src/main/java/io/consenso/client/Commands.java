@@ -10,11 +10,9 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.internal.calls.Origin;
 import io.consenso.internal.calls.SlowLog;
-import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.flow.SendQueue;
 import io.consenso.internal.flow.Window;
 import io.consenso.runtime.internal.node.Backoff;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ClientCommands;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -273,9 +271,7 @@ final class Commands {
             } else if (!versions.allows(next.version)) {
                 unsent.remove().fail(versions.refusal(next.version));
             } else if (next.bytes <= session.getCommandBytesMax()) {
-                if (needsConversion(next)) {
-                    next.command = DownConversion.convert(next.command);
-                }
+
                 unsent.take();
                 next.sentNanos = nowNanos;
                 sent.add(next);
@@ -290,11 +286,7 @@ final class Commands {
 
     /** Later commands wait behind such a one, so that they keep their order. */
     private boolean awaitsVersion(Pending command) {
-        return (!versions.allows(command.version) || needsConversion(command)) && !versions.isAnswered(command.number);
-    }
-
-    private boolean needsConversion(Pending pending) {
-        return DownConversion.changes(pending.command) && !routes.hasFormat(Format.LOSSLESS_JSON);
+        return !versions.allows(command.version) && !versions.isAnswered(command.number);
     }
 
     /** Asks for late results instead of repeating the commands, so that a slow group does not log them twice. */

@@ -7,11 +7,9 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
-import io.consenso.Version;
 import io.consenso.internal.advice.Silence;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.remote.GroupDirectory;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -105,12 +103,6 @@ final class Routes {
 
     String group() {
         return group;
-    }
-
-    /** Returns whether the last answer of the leader shows that the group has this format. */
-    boolean hasFormat(Format format) {
-        int library = leader.map(answers::get).map(Location::getLibraryVersion).orElse(0);
-        return library > 0 && format.isPartOf(new Version(library, Version.FIRST.application()));
     }
 
     Optional<PeerId> member(PeerId id) {

@@ -65,9 +65,9 @@ public interface EngineFactory<M> {
     /**
      * Returns why the engine cannot change the members in this way, or empty if it can. By default, empty.
      *
-     * @param libraryVersion the version of the library that all members of the group support
+     *
      */
-    default Optional<String> refusal(Membership current, Membership requested, int libraryVersion) {
+    default Optional<String> refusal(Membership current, Membership requested) {
         return Optional.empty();
     }
 

@@ -3,7 +3,6 @@
 package io.consenso.runtime;
 
 import io.consenso.PeerId;
-import io.consenso.Version;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.ArchiveStore;
 import java.time.Duration;
@@ -515,9 +514,9 @@ public final class ReplicaOptions {
         }
 
         /**
-         * Sets the newest version of Consenso's own formats that this replica accepts. While one member is held at 1,
-         * the group uses no newer format, and every member can return to a build that supports only version 1. The
-         * replica does not start if its group already has a higher version. Default: the newest of this build, 4.
+         * Sets the newest version of Consenso's own formats that this replica accepts. While one member is held at a number,
+         * the group uses no newer format, and every member can return to a build that supports only that version. The
+         * replica does not start if its group already has a higher one. At least 6. Default: the newest of this build, 6.
          */
         public Builder libraryVersion(int newest) {
             libraryVersion = newest;
@@ -526,8 +525,7 @@ public final class ReplicaOptions {
 
         /**
          * Sets whether this replica compresses the state in its snapshots, and so in transfers and backups. This costs
-         * CPU time while a snapshot is written or restored. It begins when the group has version 2 of the library, see
-         * {@link #libraryVersion}. Set the same on all members. Default: false.
+         * CPU time while a snapshot is written or restored. Set the same on all members. Default: false.
          */
         public Builder compressSnapshots(boolean compresses) {
             compressSnapshots = compresses;
@@ -652,9 +650,9 @@ public final class ReplicaOptions {
         /**
          * Sets whether the reply to a command waits until the log also has its outcome. Then no later build can silently
          * compute another one, even if all members crash just after the reply. A command takes two rounds instead of one.
-         * Set it on all members. It has no effect below library version 4. Default: false.
+         * Set it on all members.  Default: false.
          *
-         * <p>From library version 5 on, the reply also waits until a majority of the voters with a state has computed the
+         * <p>The reply also waits until a majority of the voters with a state has computed the
          * same outcome, including an older build if one is running. A witness stands in for a voter that is down.
          *
          * <p>Rejections wait too, and a slow state machine on the leader or on a majority delays all replies. With
@@ -668,7 +666,7 @@ public final class ReplicaOptions {
         /**
          * Sets where the group continuously copies its log and, from time to time, a snapshot. The location is a directory
          * that all members share, or {@code s3://bucket/prefix} with the module {@code consensus-s3}. Several groups can use
-         * one location. Set the same on all members. It needs library version 3. Default: no archive.
+         * one location. Set the same on all members.  Default: no archive.
          *
          * <p>An invalid location fails the start of the replica. An archive that is slow or unreachable stops no command.
          */
@@ -734,9 +732,9 @@ public final class ReplicaOptions {
                 throw new IllegalArgumentException(
                         "oldestVersion must be from 1 to the version " + version + ", is " + oldestVersion);
             }
-            if (libraryVersion < 1 || libraryVersion > Format.NEWEST) {
-                throw new IllegalArgumentException(
-                        "libraryVersion must be from 1 to " + Format.NEWEST + ", is " + libraryVersion);
+            if (libraryVersion < Format.FLOOR.library() || libraryVersion > Format.NEWEST) {
+                throw new IllegalArgumentException("libraryVersion must be from " + Format.FLOOR.library() + " to "
+                        + Format.NEWEST + ", is " + libraryVersion + "; this build writes no other formats");
             }
             requirePositive("sleepAfter", sleepAfter.toNanos());
             requirePositive("groupsAtFullSpeed", groupsAtFullSpeed);
@@ -759,10 +757,6 @@ public final class ReplicaOptions {
             requirePositive("archiveBacklogBytesMax", archiveBacklogBytesMax);
             if (archive.filter(String::isBlank).isPresent()) {
                 throw new IllegalArgumentException("the location of the archive is empty");
-            }
-            if ((archive.isPresent() || archiveStore.isPresent())
-                    && !Format.IDENTITY.isPartOf(new Version(libraryVersion, version))) {
-                throw new IllegalArgumentException("an archive needs libraryVersion 3 or higher, is " + libraryVersion);
             }
         }
 

@@ -10,7 +10,6 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.StoredState;
-import io.consenso.runtime.internal.membership.LongIds;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Log;
@@ -47,7 +46,6 @@ final class ReplicaSettings {
         ReplicationStyle replication = witnesses.contains(node.self())
                 ? new ReplicationStyle.Witness()
                 : ReplicationStyle.of(required(state, "stateMachine"));
-        LongIds.requireAllowed(options, List.of(node.self()));
         node.acquire(group);
         Replica replica;
         try {
@@ -86,7 +84,6 @@ final class ReplicaSettings {
         if (!membership.contains(node.self())) {
             throw new IllegalArgumentException(node.self() + " is not among the voters " + membership.voters());
         }
-        LongIds.requireAllowed(options, membership.voters());
         requireMajority(membership, formWithout);
         return membership;
     }

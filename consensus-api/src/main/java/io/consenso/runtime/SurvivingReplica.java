@@ -8,7 +8,6 @@ import io.consenso.Membership;
 import io.consenso.Membership.Change;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
-import io.consenso.Version;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.bootstrap.MemberAnswers;
@@ -37,7 +36,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Continues a group whose majority is lost for ever with one replica that still has its storage. The replica must not
@@ -397,7 +395,8 @@ public final class SurvivingReplica {
                     .map(Continuation::getStorageId)
                     .reduce(0L, (earlier, later) -> later));
         }
-        stored.state().raise(versionAfter(stored));
+        // A build that writes an older format may be unable to read the new members.
+        stored.state().raise(Format.FLOOR);
         CompletableFuture<Void> written = new CompletableFuture<>();
         node.resources()
                 .log()
@@ -416,25 +415,5 @@ public final class SurvivingReplica {
         } catch (CompletionException e) {
             throw new IOException("the write failed: " + e.getCause(), e.getCause());
         }
-    }
-
-    /**
-     * Returns the version that the continued group needs. The replica becomes a new member, which the engine may allow
-     * only in a later version. No other member has to agree.
-     */
-    private Version versionAfter(Stored stored) {
-        Version now = stored.state().version();
-        Membership members = stored.members().withoutChange();
-        PeerId added = IntStream.iterate(1, i -> i + 1)
-                .mapToObj(i -> PeerId.of("new" + i))
-                .filter(peer -> !members.contains(peer))
-                .findFirst()
-                .orElseThrow();
-        int library = IntStream.rangeClosed(now.library(), Format.NEWEST)
-                .filter(each -> engine.refusal(members, members.withLearner(added, ""), each)
-                        .isEmpty())
-                .findFirst()
-                .orElse(now.library());
-        return new Version(library, now.application());
     }
 }

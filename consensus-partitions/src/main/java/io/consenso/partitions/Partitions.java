@@ -150,7 +150,7 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
      * Keeps further moves from beginning, on all nodes and across restarts, until {@link #resumeMoves}. Moves that have
      * begun finish, and lost copies are still replaced. The future returns the placement once the pause is stored.
      *
-     * <p>It fails like {@link #placement}, with {@link ConsensusException.ChangeRefused} below version 5 of the library,
+     * <p>It fails like {@link #placement},
      * and with {@link ConsensusException.OutcomeUnknown} if the directory does not confirm in time. You may repeat it.
      */
     public CompletableFuture<Placement> pauseMoves() {
@@ -233,9 +233,8 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
         private static final int COPIES_MAX = 9;
 
         /** Below it, the directory could not refuse the commands of clients. */
-        private static final int LIBRARY_VERSION_MIN = 4;
-
         private static final Duration LONGEST = Duration.ofDays(365);
+
         private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
         private final Names names;
@@ -297,15 +296,12 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
 
         /**
          * Sets the options of each replica. Its deadline and its limits also hold for the calls of this node to each partition.
-         * They must have no preferred leaders, and at least version 4 of the library.
+         * They must have no preferred leaders.
          */
         public Builder options(ReplicaOptions replicas) {
             if (!replicas.preferredLeaders().isEmpty()) {
                 throw new IllegalArgumentException(
                         "partitions spread their leaders by themselves; remove preferredLeaders");
-            } else if (replicas.libraryVersion() < LIBRARY_VERSION_MIN) {
-                throw new IllegalArgumentException("partitions need a libraryVersion of at least " + LIBRARY_VERSION_MIN
-                        + ", not " + replicas.libraryVersion());
             }
             options = replicas;
             return this;

@@ -85,7 +85,7 @@ public final class Placement {
 
     /**
      * Returns the highest version that a partition or the directory has logged, and so the one that a build must support.
-     * The result is empty if the leader of the directory runs Consenso 0.4.
+     *
      */
     public Optional<Version> version() {
         return picture.hasVersion()

@@ -61,7 +61,7 @@ public final class Paxos {
         }
 
         @Override
-        public Optional<String> refusal(Membership current, Membership requested, int libraryVersion) {
+        public Optional<String> refusal(Membership current, Membership requested) {
             return MembershipProposer.numberRefusal(current, requested);
         }
 

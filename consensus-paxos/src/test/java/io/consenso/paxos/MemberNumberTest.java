@@ -68,10 +68,10 @@ class MemberNumberTest {
     @Test
     void aGroupWithoutFreeNumbersRefusesOnlyAdditions() {
         Membership full = numbered(Ballot.MEMBERS_MAX - 1);
-        assertThat(Paxos.engine().refusal(full, full.withLearner(N4, ""), 3))
+        assertThat(Paxos.engine().refusal(full, full.withLearner(N4, "")))
                 .get()
                 .asString()
                 .contains("backup");
-        assertThat(Paxos.engine().refusal(full, full.without(N1), 3)).isEmpty();
+        assertThat(Paxos.engine().refusal(full, full.without(N1))).isEmpty();
     }
 }

@@ -3,49 +3,49 @@
 package io.consenso.internal.codec;
 
 import io.consenso.spi.Surroundings;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the codecs for JSON behave as in version 4 of the library: they omit every empty field, and decode a singleton as
- * a new instance. That changes some values, but a replica must compute the same outcomes as older members and as its own
- * log. The mode belongs to a thread, because groups share codecs and applications call them directly.
+ * a new instance. That changes some values, but the replay of an old log must give the outcomes that its writer has computed.
+ * The mode belongs to a call instead of a codec, because groups share codecs and applications call them directly.
  */
 public final class LegacyEncoding {
     private enum Mode {
-        STORES,
-        COMPARES
+        REPLAY,
+        LOOKUP
     }
 
-    /** Holds no class of the library while it is off, because threads may outlive its class loader. */
-    private static final ThreadLocal<@Nullable Mode> MODE = new ThreadLocal<>();
+    private static final ScopedValue<Mode> MODE = ScopedValue.newInstance();
+
+    private static volatile boolean hasDiffered;
 
     private LegacyEncoding() {}
 
     public static boolean isActive() {
-        return MODE.get() != null;
+        return MODE.isBound();
     }
 
-    public static boolean isOnlyCompared() {
-        return MODE.get() == Mode.COMPARES;
+    public static boolean isLookup() {
+        return MODE.isBound() && MODE.get() == Mode.LOOKUP;
+    }
+
+    /** Records that a codec has encoded a value for which the legacy encoding has other bytes. */
+    public static void noteDifference() {
+        hasDiffered = true;
+    }
+
+    /** Returns false if every value so far has the same bytes in both encodings, so that a second lookup can find nothing. */
+    public static boolean hasDiffered() {
+        return hasDiffered;
     }
 
     /** Runs code with the legacy encoding. The codecs warn of values that it changes. */
     public static <T, E extends Exception> T call(Surroundings.Call<T, E> code) throws E {
-        return callIn(Mode.STORES, code);
+        return ScopedValue.where(MODE, Mode.REPLAY).call(code::call);
     }
 
-    /** Runs code whose bytes are only compared with those of older builds, so that no value is lost. */
-    public static <T, E extends Exception> T callToCompare(Surroundings.Call<T, E> code) throws E {
-        return callIn(Mode.COMPARES, code);
-    }
-
-    private static <T, E extends Exception> T callIn(Mode mode, Surroundings.Call<T, E> code) throws E {
-        Mode before = MODE.get();
-        MODE.set(mode);
-        try {
-            return code.call();
-        } finally {
-            MODE.set(before);
-        }
+    /** Runs code that encodes a key to look for a row which an old log has written. No value is lost, so the codecs do not warn. */
+    public static <T, E extends Exception> T callForLookup(Surroundings.Call<T, E> code) throws E {
+        return ScopedValue.where(MODE, Mode.LOOKUP).call(code::call);
     }
 }

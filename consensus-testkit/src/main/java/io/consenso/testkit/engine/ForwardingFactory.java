@@ -49,8 +49,8 @@ class ForwardingFactory<M> implements EngineFactory<M> {
     }
 
     @Override
-    public Optional<String> refusal(Membership current, Membership requested, int libraryVersion) {
-        return factory.refusal(current, requested, libraryVersion);
+    public Optional<String> refusal(Membership current, Membership requested) {
+        return factory.refusal(current, requested);
     }
 
     @Override

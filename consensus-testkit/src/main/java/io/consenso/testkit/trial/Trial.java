@@ -161,8 +161,6 @@ public final class Trial<S extends ReplicatedState> {
      * {@code ReleaseSamples}, and check the codes of rejections in a unit test. The check of the history repeats each
      * migration, so use {@code withoutModel()} if {@code planPart} is not deterministic.
      *
-     * <p>Some runs of any trial use an older version of the library. Such a run ends early if {@code versionRaised}
-     * emits an event or uses a timer, because that needs version 4. {@link TrialReport#effects} counts these runs.
      *
      * @throws IllegalArgumentException if the new build has a lower version
      */

@@ -92,9 +92,7 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--trailing-entries", description = "Number of log entries to keep below a snapshot.")
     private Long trailingEntries;
 
-    @Option(
-            names = "--compress-snapshots",
-            description = "Compress snapshots once all nodes can read them. Older builds then refuse to start.")
+    @Option(names = "--compress-snapshots", description = "Compress the state in snapshots.")
     private boolean compressSnapshots;
 
     @Option(
@@ -102,9 +100,7 @@ final class NodeCommand implements Callable<Integer> {
             description = "Accept no newer formats than this version, so that the nodes can return to an older build.")
     private Integer libraryVersion;
 
-    @Option(
-            names = "--supported-version",
-            description = "The newest version of commands to accept. By default, --library-version decides it.")
+    @Option(names = "--supported-version", description = "The newest version of commands to accept. ")
     private Integer supportedVersion;
 
     @Option(
@@ -231,18 +227,6 @@ final class NodeCommand implements Callable<Integer> {
         return limits.build();
     }
 
-    /** A node that must be able to return to an older build also holds back the commands of the store. */
-    private int version() {
-        if (supportedVersion != null) {
-            return supportedVersion;
-        }
-        if (libraryVersion == null) {
-            return KvCommand.VERSION;
-        }
-        // The oldest build with this version of the library supports these commands.
-        return libraryVersion < 3 ? 1 : libraryVersion <= 5 ? 2 : KvCommand.VERSION;
-    }
-
     private static List<String> ids(List<String> lists) {
         return lists.stream()
                 .flatMap(list -> Addresses.parseIds(list).stream())
@@ -266,7 +250,7 @@ final class NodeCommand implements Callable<Integer> {
                         snapshotEntries == null ? defaults.snapshotEntries() : snapshotEntries,
                         snapshotBytes == null ? defaults.snapshotBytes() : snapshotBytes,
                         defaults.snapshotInterval())
-                .version(version())
+                .version(supportedVersion == null ? KvCommand.VERSION : supportedVersion)
                 .libraryVersion(libraryVersion == null ? defaults.libraryVersion() : libraryVersion)
                 .compressSnapshots(compressSnapshots)
                 .servesClients(true)

@@ -79,8 +79,7 @@ class NodeCommandTest {
         assertThat(settings.node().memoryBytesMax()).isEqualTo(64 << 20);
         assertThat(settings.node().connectionsMax()).isEqualTo(200);
         assertThat(settings.replica().version()).isEqualTo(KvCommand.VERSION);
-        assertThat(settings("--library-version=2").replica().version()).isEqualTo(1);
-        assertThat(settings("--library-version=5").replica().version()).isEqualTo(2);
+        assertThat(settings("--supported-version=2").replica().version()).isEqualTo(2);
     }
 
     @Test
@@ -152,7 +151,7 @@ class NodeCommandTest {
                         "--partitions=4", "3 copies need as many nodes, but --peers has 1",
                         "--partitions=4 --witnesses=a", "--witnesses is for one group",
                         "--partitions=4 --join", "--join is for one group",
-                        "--partitions=4 --copies=1 --library-version=2", "libraryVersion of at least 4",
+                        "--partitions=4 --copies=1 --library-version=2", "libraryVersion must be from 6",
                         "--partitions=4 --copies=1 --move-from-silent-node-after=300",
                                 "without a unit is in milliseconds")
                 .forEach((flags, message) ->

@@ -51,7 +51,6 @@ final class Group {
     static final String NAME = "default";
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
     static final Duration SLEEP_AFTER = Duration.ofMillis(500);
-    static final int LIBRARY_VERSION = ReplicaOptions.defaults().libraryVersion();
 
     /** A write that takes no time needs no switch between threads. Slow disks are a fault of their own. */
     private static final DiskOptions INSTANT =
@@ -182,8 +181,6 @@ final class Group {
         }
         if (upgraded.contains(peer)) {
             options.version(2).compressSnapshots(true);
-        } else if (script.has(Step.Upgrade.class)) {
-            options.libraryVersion(LIBRARY_VERSION - 1);
         }
         return options.build();
     }

@@ -248,10 +248,7 @@ interface Step {
     record AwaitVersion() implements Step {
         @Override
         public CompletableFuture<Boolean> attempt(Group group) {
-            return onLeader(group, replica -> {
-                var version = replica.status().version();
-                return done(version.application() > 1 && version.library() == Group.LIBRARY_VERSION);
-            });
+            return onLeader(group, replica -> done(replica.status().version().application() > 1));
         }
     }
 

@@ -7,7 +7,6 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.picture.SpaceTimeDiagram;
 import io.consenso.testkit.simulation.DiskOptions;
@@ -53,8 +52,6 @@ final class Scene implements AutoCloseable {
         EngineFactory<?> traced = TracedEngine.of(engine.engine(), trace, this::label);
         cluster = SimulatedCluster.ofEach(
                         simulation, traced, size, peer -> new ShownMachine(new RegisterMachine(), peer, trace))
-                // Later versions begin with an entry of the runtime, which would distract from the protocol.
-                .options(ReplicaOptions.builder().libraryVersion(1).build())
                 .listener(trace::listener);
         List<PeerId> peers = cluster.peers();
         for (int one = 0; one < size; one++) {

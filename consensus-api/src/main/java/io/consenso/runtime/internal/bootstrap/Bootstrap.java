@@ -192,7 +192,7 @@ public final class Bootstrap extends LoopTask {
                 !loop.setup().kind().hasState() && loop.context().identity().groupId() == 0;
         if (lacksGroupId && envelope.kind() == Envelope.Kind.ENGINE) {
             loop.peers().recheck(from);
-            if (inquiry.isDue(envelope.version())) {
+            if (inquiry.isDue()) {
                 joinHandshake.sendHello(from, envelope.storageId());
             }
         }
@@ -200,10 +200,7 @@ public final class Bootstrap extends LoopTask {
 
     @Override
     protected void onUnknownSender(PeerId from, Envelope envelope) {
-        // An old build that knows no storage of this replica would count the first one that speaks.
-        if (stored.isMember() || envelope.addressee() != Envelope.ANY_STORAGE) {
-            joinHandshake.heardUnknown(from, envelope.storageId());
-        }
+        joinHandshake.heardUnknown(from, envelope.storageId());
     }
 
     @Override

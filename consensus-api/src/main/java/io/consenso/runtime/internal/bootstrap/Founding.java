@@ -220,7 +220,7 @@ final class Founding {
             return agreed;
         } else if (!inquiry.allowsFounding(nowNanos) && !knowsFounderInGroup()) {
             return Optional.empty();
-        } else if (answers.values().stream().anyMatch(answer -> answer.isOfOldBuild() || answer.isOfMember())) {
+        } else if (answers.values().stream().anyMatch(Hello::isOfMember)) {
             return isConfirmedByFounders(voters) ? Optional.of(collected(voters)) : Optional.empty();
         }
         if (!stored.record().isBound()) {
@@ -306,7 +306,7 @@ final class Founding {
     }
 
     /**
-     * Decides for founders of 0.2 and 0.3, which agree on no record. Each founder must confirm that it knows no other
+     * Decides beside members whose data comes from 0.3 or earlier, and so has no agreed record. Each founder must confirm that it knows no other
      * storage of this replica. For a storage of format 1, which has kept its promises, one member is sufficient.
      */
     private boolean isConfirmedByFounders(Membership voters) {
@@ -318,9 +318,7 @@ final class Founding {
     }
 
     private boolean confirms(Hello answer) {
-        if (answer.isOfOldBuild()) {
-            return !answer.header().getSuperseded();
-        }
+
         return !answer.isOfMember() || answer.record().idOf(context.self()) == stored.storageId();
     }
 }

@@ -102,7 +102,7 @@ public final class GroupFormation {
                 .filter(this::namesSelf)
                 .ifPresent(record -> enter(founders.config().orElseThrow(), record));
         if (!stored.record().equals(before)) {
-            founding.questions().forEach(this::answer);
+            founding.questions().forEach(handshakes::confirm);
             joinHandshake.restartHellos();
         }
         if (isMember()) {
@@ -168,7 +168,7 @@ public final class GroupFormation {
             joinHandshake.sendHello(hello.from(), hello.storageId());
         }
         if (!hello.isAnswer()) {
-            answer(hello);
+            handshakes.confirm(hello);
         }
         proceed();
         if (hello.isAnswer() && hello.isOfMember()) {
@@ -206,20 +206,6 @@ public final class GroupFormation {
     }
 
     /**
-     * Answers a hello. A founder with an old build takes each answer as a promise that no other storage is known under
-     * its name, so it gets an answer only if that is true.
-     */
-    private void answer(Hello question) {
-        PeerId from = question.from();
-        boolean knowsNoOther = isMember()
-                ? peers.isListed() && peers.counts(from, question.storageId())
-                : stored.record().orElse(from, question.storageId()).idOf(from) == question.storageId();
-        if (knowsNoOther || question.isOfMember() || !question.isOfOldBuild()) {
-            handshakes.confirm(question);
-        }
-    }
-
-    /**
      * Enters the group of a member that invites this storage, or that answers with an agreed record that names this
      * storage.
      */
@@ -238,7 +224,7 @@ public final class GroupFormation {
         context.identity().learn(hello.header().getGroupId());
         // This storage counts itself only if the record is agreed, and not because a single member has noted it.
         enter(group, record.only(name -> record.isAgreed() || !name.equals(context.self())));
-        founding.questions().forEach(this::answer);
+        founding.questions().forEach(handshakes::confirm);
         founding.end();
     }
 

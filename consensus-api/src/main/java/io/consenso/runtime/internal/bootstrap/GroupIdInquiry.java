@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.bootstrap;
 
-import io.consenso.Version;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
 
 /**
@@ -20,10 +18,9 @@ final class GroupIdInquiry {
         this.context = context;
     }
 
-    /** Returns whether to ask a peer that supports this version now. */
-    boolean isDue(Version peer) {
+    /** Returns whether to ask now. */
+    boolean isDue() {
         return context.identity().groupId() == 0
-                && Format.IDENTITY.isPartOf(context.version().common(peer))
                 && backoff.tryNow(context.host().nanoTime());
     }
 }

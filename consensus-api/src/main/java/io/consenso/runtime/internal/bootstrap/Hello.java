@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /**
  * A received frame of the handshake, with its sender: a hello, an answer or a refusal.
  *
- * @param record the founding record of the sender; empty if the sender runs an {@linkplain #isOfOldBuild old build}
+ * @param record the founding record of the sender; empty if the sender {@linkplain #lacksRecord has sent none}
  * @param forwardedFor the voter whose request for a replacement the sender passes on
  */
 public record Hello(
@@ -52,8 +52,8 @@ public record Hello(
         return header.getMember();
     }
 
-    /** Returns whether the sender runs 0.2 or 0.3, which send no founding record. */
-    boolean isOfOldBuild() {
+    /** Returns whether the hello has no founding record, like the question of {@code recover} whether any member runs. */
+    boolean lacksRecord() {
         return !header.hasRecord();
     }
 

@@ -70,7 +70,7 @@ public final class StorageIdUpgrade {
         if (isNewlyUnmet) {
             LOG.warn("{}: {}", context.name(), unmetAdvice());
         }
-        if (hello.isOfOldBuild() || !hello.isOfMember() || hello.header().getMembershipIndex() > 0) {
+        if (hello.lacksRecord() || !hello.isOfMember() || hello.header().getMembershipIndex() > 0) {
             reports.remove(hello.from());
             return isNewlyUnmet;
         }
@@ -137,7 +137,7 @@ public final class StorageIdUpgrade {
 
     /** Returns whether a member has noted the sender, which must enter the group before it can report. */
     public boolean awaitsEntryOf(Hello hello) {
-        return !hello.isOfMember() && !hello.isOfOldBuild() && merged().idOf(hello.from()) == hello.storageId();
+        return !hello.isOfMember() && merged().idOf(hello.from()) == hello.storageId();
     }
 
     private FoundingRecord merged() {

@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * longer. A follower asks if a timer seems overdue, because its clock may be the reason. Further rounds run beside the
  * commands. A sleeping leader asks only when it has something to log, and the frames wake no replica.
  *
- * <p>A round needs a write quorum, without which the leader could commit nothing either. A voter with an older build
- * counts for that quorum, but has no reading.
+ * <p>A round needs a write quorum, without which the leader could commit nothing either.
  */
 public final class ClockRounds extends LoopTask {
     private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -182,20 +181,19 @@ public final class ClockRounds extends LoopTask {
 
     private void ask(Membership members, long nowNanos) {
         askAtNanos = nowNanos + waitNanos;
-        boolean hasGroupVersion =
-                Format.CLOCK_READINGS.isPartOf(loop.appliedState().version());
+
+        // A replica that has applied nothing may have started long before the others. It asks each of them once it has
+        // heard from it.
+        boolean asksAll = loop.appliedState().appliedIndex() > 0;
         for (PeerId voter : members.voters()) {
-            if (isAwaited(voter) && (hasGroupVersion || loop.peers().of(voter).supports(Format.CLOCK_READINGS))) {
+            if (isAwaited(voter) && (asksAll || loop.peers().of(voter).supports(Format.BASE))) {
                 send(voter, ClockReading.newBuilder().setAskedAtNanos(nowNanos));
             }
         }
     }
 
     private boolean isAwaited(PeerId voter) {
-        return !voter.equals(context.self())
-                && !answers.containsKey(voter)
-                && Format.CLOCK_READINGS.isPartOf(context.version())
-                && !loop.peers().of(voter).lacks(Format.CLOCK_READINGS);
+        return !voter.equals(context.self()) && !answers.containsKey(voter);
     }
 
     private void send(PeerId to, ClockReading.Builder message) {
@@ -281,7 +279,7 @@ public final class ClockRounds extends LoopTask {
         }
     }
 
-    /** A question may have waited for the version of the peer, because an older build would log it as an invalid frame. */
+    /** Asks at once, because a question may have waited for the first frame of this peer. */
     @Override
     protected void onNewPeer() {
         askAtNanos = Long.MIN_VALUE;

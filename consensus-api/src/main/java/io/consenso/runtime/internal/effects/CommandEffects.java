@@ -15,7 +15,7 @@ import io.consenso.runtime.internal.timer.GroupTimers;
 import io.consenso.runtime.internal.timer.Timer;
 import io.consenso.runtime.internal.timer.TimerManifest;
 import io.consenso.runtime.internal.timer.Timers;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.LeaseStamp;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
@@ -163,7 +163,8 @@ public final class CommandEffects implements Effects {
     @Override
     public void scheduleLease(String name, long leaseMillis, Bytes command) {
         requireTimers();
-        if (!Format.LEASE_TIMERS.isPartOf(version)) {
+        if (LegacyRule.NO_LEASE_TIMERS.appliesTo(version)) {
+            // This text is part of the outcome of a command in an old log, so it must not change.
             throw new ConsensusException.Rejected(
                     "a lease timer needs version 4 of the library, but the group has version " + version.library()
                             + "; start all members with this build, and set no lower libraryVersion");
@@ -240,9 +241,9 @@ public final class CommandEffects implements Effects {
         feed.restore(header, snapshotIndex, rows);
     }
 
-    /** Passes on what a check of the state digests besides the state machine. Older builds digest none of it. */
+    /** Passes on what a check of the state digests besides the state machine.  */
     public void digestible(Consumer<ReplicatedState.Snapshot> parts) {
-        if (Format.EFFECTS_ON_DISK.isPartOf(version)) {
+        if (!LegacyRule.EFFECTS_IN_HEAP.appliesTo(version)) {
             parts.accept(timers.digestible());
             feed.digestible().ifPresent(parts);
         }

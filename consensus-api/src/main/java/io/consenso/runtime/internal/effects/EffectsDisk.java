@@ -8,7 +8,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.util.Optional;
 
@@ -22,7 +22,7 @@ final class EffectsDisk {
     /** Returns the rows for the timers and events of a group with this version, or empty if they are in the heap. */
     static Optional<ReservedRows> at(Version group, ReplicatedState state) {
         // A stream would lack the rows.
-        boolean isCaptured = Format.EFFECTS_ON_DISK.isPartOf(group)
+        boolean isCaptured = !LegacyRule.EFFECTS_IN_HEAP.appliesTo(group)
                 && state.feature(DiskState.class)
                         .filter(disk -> group.application() >= disk.directoriesFrom())
                         .isPresent();

@@ -17,7 +17,7 @@ import io.consenso.runtime.internal.timer.GroupTimers;
 import io.consenso.runtime.internal.timer.Timer;
 import io.consenso.runtime.internal.timer.Timers;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import java.util.Optional;
@@ -117,7 +117,7 @@ public final class StateEffects implements StatePart {
     public void onVersion(Entry entry, Version before, Version raised) {
         if (effects != null) {
             effects.onVersion(raised);
-            if (raised.application() > before.application() && Format.PARKED_TIMERS.isPartOf(before)) {
+            if (raised.application() > before.application() && !LegacyRule.NO_PARKED_TIMERS.appliesTo(before)) {
                 timers.timers().resumeParked();
             }
         }

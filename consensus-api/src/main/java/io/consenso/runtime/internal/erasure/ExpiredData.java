@@ -9,7 +9,6 @@ import io.consenso.runtime.internal.expiry.Expiry;
 import io.consenso.runtime.internal.expiry.ExpiryEntries;
 import io.consenso.runtime.internal.feed.EventExpiry;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.EraseReply;
 import io.consenso.spi.Host;
 import java.time.Duration;
@@ -82,10 +81,7 @@ public final class ExpiredData {
         if (search.isClear()) {
             return Optional.empty();
         }
-        return Optional.of(
-                Format.KEY_EXPIRY.isPartOf(apply.version())
-                        ? "expired idempotency keys, for whose removal the leader logs no entries"
-                        : "expired idempotency keys, which only commands remove until the group has version 6 of the library");
+        return Optional.of("expired idempotency keys, for whose removal the leader logs no entries");
     }
 
     /** Gives up without failing the erasure at once, so that the later steps still erase everything else. */

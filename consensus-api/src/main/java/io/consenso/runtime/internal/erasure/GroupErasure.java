@@ -108,21 +108,16 @@ public final class GroupErasure {
         if (prepared.values().stream().noneMatch(EraseReply::getHasExpiringData)) {
             return;
         }
-        List<PeerId> old = new ArrayList<>();
+
         Map<Long, List<PeerId>> byRetention = new TreeMap<>();
         new TreeMap<>(prepared).forEach((member, reply) -> {
             if (reply.hasHasExpiringData()) {
                 byRetention
                         .computeIfAbsent(reply.getFeedRetentionMillis(), any -> new ArrayList<>())
                         .add(member);
-            } else if (reply.hasAppliedIndex()) {
-                old.add(member);
             }
         });
-        if (!old.isEmpty()) {
-            throw refused("the release of " + old
-                    + " would keep expired idempotency keys and events; upgrade these members first");
-        } else if (byRetention.size() > 1) {
+        if (byRetention.size() > 1) {
             throw refused(
                     "the members " + byRetention.values() + " differ in their feedRetention; set the same on all");
         } else if (prepared.values().stream().noneMatch(EraseReply::getHasAdvancedTime)) {

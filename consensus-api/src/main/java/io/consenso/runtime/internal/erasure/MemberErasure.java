@@ -93,7 +93,7 @@ public final class MemberErasure implements StatePart {
                                     .build())
                     : CompletableFuture.completedFuture(reply.build());
         }
-        ErasureRun run = runFor(request, barrier);
+        ErasureRun run = runFor(request);
         if (run.number == request.getRun() && run.ended.isDone()) {
             run.requireValid();
             requireSound();
@@ -140,7 +140,7 @@ public final class MemberErasure implements StatePart {
     }
 
     /** Returns the requested run, or an earlier one that must end first. */
-    private synchronized ErasureRun runFor(EraseRequest request, Supplier<CompletableFuture<?>> barrier) {
+    private synchronized ErasureRun runFor(EraseRequest request) {
         ErasureRun run = last;
         boolean isNext = request.getRun() == nextNumber;
         if (run != null
@@ -151,7 +151,7 @@ public final class MemberErasure implements StatePart {
         nextNumber = 0;
         run = new ErasureRun(request.getRun(), request.getIndex(), context, apply);
         last = run;
-        plan(run, barrier);
+        plan(run);
         run.start();
         return run;
     }
@@ -180,21 +180,15 @@ public final class MemberErasure implements StatePart {
         }
     }
 
-    private void plan(ErasureRun run, Supplier<CompletableFuture<?>> barrier) {
+    private void plan(ErasureRun run) {
         if (!hasState()) {
             run.steps.add(eraseStorage());
             return;
         }
-        run.steps.add(once("asking for the time of the group", false, () -> {
-            // A caller with release 0.7 leaves out the round in which members apply what the leader has logged.
-            CompletableFuture<?> passed = expired.mayExist() ? barrier.get() : CompletableFuture.completedFuture(true);
-            run.steps.add(new Step("applying the log", false, passed::isDone));
-            run.steps.add(once("looking for expired data", true, () -> {
-                passed.join();
-                require(apply.appliedIndex() >= run.index, "it lacks entry " + run.index);
-                run.steps.addAll(expired.steps(run.remains::add));
-                planState(run);
-            }));
+        run.steps.add(once("looking for expired data", true, () -> {
+            require(apply.appliedIndex() >= run.index, "it lacks entry " + run.index);
+            run.steps.addAll(expired.steps(run.remains::add));
+            planState(run);
         }));
     }
 

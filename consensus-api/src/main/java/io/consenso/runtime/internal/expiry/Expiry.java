@@ -15,6 +15,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.Outcomes;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import java.util.Optional;
@@ -99,7 +100,7 @@ public final class Expiry implements StatePart {
                 .feature(ReservedRows.class)
                 .map(ReservedRows::idempotencyKeys)
                 .orElse(null);
-        orderedKeys = Format.KEY_EXPIRY.isPartOf(group) ? keys : null;
+        orderedKeys = LegacyRule.KEYS_IN_INSERTION_ORDER.appliesTo(group) ? null : keys;
         if (orderedKeys != null) {
             orderedKeys.orderByExpiry();
             space.allowExpiryWhile(orderedKeys::hasRoomForDeletions);

@@ -9,7 +9,6 @@ import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.space.DiskSpace;
-import io.consenso.runtime.internal.wire.Format;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -106,8 +105,7 @@ public final class ExpiryEntries extends LoopTask {
                 && !loop.entries().hasProposed()
                 && apply.hasFinished(loop.tail().lastIndex())) {
             // A member with a full disk would refuse a tick, even if the others have space.
-            boolean isForFullDisk = !space.isEnoughEverywhere() && Format.KEY_EXPIRY.isPartOf(apply.version());
-            loop.entries().tryAppend(isForFullDisk ? EntryKind.EXPIRY : EntryKind.TICK);
+            loop.entries().tryAppend(space.isEnoughEverywhere() ? EntryKind.TICK : EntryKind.EXPIRY);
         }
     }
 

@@ -156,7 +156,7 @@ final class ConsumerRunner {
         Delivery current = delivery;
         if (current == null) {
             long leadership = consumers.leadership();
-            if (leadership == 0 || !consumers.isSupported()) {
+            if (leadership == 0) {
                 return false;
             }
             long runner = context.host().random().nextLong() | 1;

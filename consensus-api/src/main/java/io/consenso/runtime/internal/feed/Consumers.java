@@ -12,7 +12,7 @@ import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.ConsumerChange;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
@@ -48,7 +48,7 @@ public final class Consumers implements StatePart {
     private volatile Map<String, ConsumerRunner> runners = Map.of();
 
     private volatile long epoch;
-    private volatile Version version = Version.FIRST;
+    private Version version = Version.FIRST;
     private volatile @Nullable ConsensusException stopped;
 
     /** Guarded by this. */
@@ -113,10 +113,7 @@ public final class Consumers implements StatePart {
     public CompletableFuture<String> remove(String name) {
         requireName(name);
         ConsumerRunner runner = runners.get(name);
-        if (!isSupported()) {
-            throw new ConsensusException.ChangeRefused(
-                    "the group has no consumers below version 4 of the library", true);
-        } else if (runner != null && !runner.waitsAtLoss()) {
+        if (runner != null && !runner.waitsAtLoss()) {
             throw new ConsensusException.ChangeRefused("the consumer " + name + " runs on " + context.self()
                     + " and would get all kept events again; first start the members without it");
         }
@@ -172,19 +169,6 @@ public final class Consumers implements StatePart {
         return stopped == null ? epoch : 0;
     }
 
-    /** Sets the version of the group at the applied position. Apply lane. */
-    private void useVersion(Version group) {
-        boolean wasSupported = isSupported();
-        version = group;
-        if (!wasSupported) {
-            signalAll();
-        }
-    }
-
-    boolean isSupported() {
-        return Format.CONSUMERS.isWritten(context.options(), version);
-    }
-
     /** Applies the changes in an entry. Apply lane. */
     private void apply(long index, List<ConsumerChange> changes) {
         for (ConsumerChange change : changes) {
@@ -218,7 +202,7 @@ public final class Consumers implements StatePart {
     /** Apply lane. */
     @Override
     public void capture(SnapshotHeader.Builder header) {
-        if (isSupported()) {
+        if (!LegacyRule.NO_CONSUMERS.appliesTo(version)) {
             positions.capture().ifPresent(header::setConsumers);
         }
     }
@@ -226,7 +210,7 @@ public final class Consumers implements StatePart {
     /** Apply lane. */
     @Override
     public void restore(SnapshotHeader header, Version group, long index) {
-        useVersion(group);
+        version = group;
         positions.restore(header.getConsumers());
         positionsChanged();
     }
@@ -274,10 +258,7 @@ public final class Consumers implements StatePart {
     }
 
     private Optional<String> problem(String name, ConsumerRunner runner) {
-        if (!isSupported()) {
-            return Optional.of(name + " waits for version 4 of the library, but the group has version "
-                    + version.library() + "; upgrade all members, and set no lower libraryVersion");
-        } else if (!positions.hasRoomFor(name)) {
+        if (!positions.hasRoomFor(name)) {
             return Optional.of(name + " waits, because the group has " + ConsumerPositions.COUNT_MAX
                     + " consumers; remove one with consenso remove-consumer");
         }
@@ -302,7 +283,7 @@ public final class Consumers implements StatePart {
 
     @Override
     public void onVersion(Entry entry, Version before, Version raised) {
-        useVersion(raised);
+        version = raised;
     }
 
     /** The state machine does not see the consumers, so their changes outdate no update of a primary. */

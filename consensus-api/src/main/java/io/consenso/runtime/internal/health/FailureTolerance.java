@@ -14,7 +14,6 @@ import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.space.DiskSpace;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.PeerFlag;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -59,15 +58,9 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
         return tolerated;
     }
 
-    /** Returns whether the peer is known to have an older build, or to be held at its version. Any thread. */
-    public boolean isOld(PeerId peer) {
-        return loop.peers().of(peer).lacks(Format.MEMBER_CALLS);
-    }
-
-    /** An older build would take the flag for a lack of space, and use no lease meanwhile. */
     @Override
     public int flagsFor(PeerId to) {
-        return PeerFlag.UNFIT.bitIf(!isFit && !isOld(to));
+        return PeerFlag.UNFIT.bitIf(!isFit);
     }
 
     @Override

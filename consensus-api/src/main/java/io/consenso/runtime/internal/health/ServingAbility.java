@@ -9,7 +9,6 @@ import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.PeerFlag;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -114,7 +113,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
 
     @Override
     public int flagsFor(PeerId to) {
-        return PeerFlag.CANNOT_SERVE.bitIf(!isAble && loop.peers().of(to).supports(Format.CANNOT_SERVE));
+        return PeerFlag.CANNOT_SERVE.bitIf(!isAble);
     }
 
     /** A suspension or a hanging state keeps the group awake. A disk does not, because all groups of the node share it. */

@@ -9,7 +9,6 @@ import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Succession;
 import io.consenso.spi.Frame;
@@ -91,9 +90,9 @@ public final class SlowLeader extends LoopTask {
                 .setAppliedIndex(loop.appliedState().appliedIndex())
                 .setCommandNanos(cost.nanos());
         for (PeerId voter : progress.membership().voters()) {
-            // An older build may log the frame as invalid.
+
             if (!progress.membership().isWitness(voter)
-                    && loop.peers().of(voter).supports(Format.CANNOT_SERVE)) {
+                    && !voter.equals(loop.context().self())) {
                 send(voter, pace);
             }
         }

@@ -92,7 +92,7 @@ final class MembershipRequests {
             this.beginsBeforeNanos = beginsBeforeNanos;
         }
 
-        /** Older builds refuse white space. A blank address stays, because an empty one has a meaning. */
+        /** Removes white space around each address. A blank address stays, because an empty one has a meaning. */
         private static Membership withStrippedAddresses(Membership members) {
             SortedMap<PeerId, Member> details = new TreeMap<>(members.members());
             details.replaceAll((peer, member) -> {
@@ -157,13 +157,7 @@ final class MembershipRequests {
         }
         for (Request request : requests) {
             if (!request.isInvited) {
-                // The answer to an invitation is stored, with the id.
-                Optional<PeerId> early = earlyLongId(added(request, progress));
-                if (early.isPresent()) {
-                    request.refusal = refusalOfOldBuilds(
-                            early.get(), progress.membership().members().keySet());
-                    continue;
-                }
+
                 request.isInvited = true;
                 invite(request, progress);
             }
@@ -175,12 +169,7 @@ final class MembershipRequests {
                     request.refusal = request.returning
                             .flatMap(this::returnRefusal)
                             .or(() -> versions.refusal(version.get(), added(request, progress)))
-                            .or(() -> earlyLongId(knownIds(progress))
-                                    .flatMap(id -> refusalOfOldBuilds(id, added(request, progress))))
-                            .or(() -> this.engine.refusal(
-                                    progress.membership(),
-                                    request.requested,
-                                    version.get().library()));
+                            .or(() -> this.engine.refusal(progress.membership(), request.requested));
                 }
                 if (request.refusal.isEmpty()) {
                     request.isSubmitted = true;
@@ -189,30 +178,6 @@ final class MembershipRequests {
                 }
             }
         }
-    }
-
-    /** Returns a long id among these, unless the version of the group already keeps older builds out. */
-    private Optional<PeerId> earlyLongId(Set<PeerId> ids) {
-        return version.get().includes(LongIds.VERSION) ? Optional.empty() : LongIds.firstIn(ids);
-    }
-
-    /** Returns the ids that a new member learns. */
-    private Set<PeerId> knownIds(Progress progress) {
-        Set<PeerId> ids = new TreeSet<>(progress.membership().members().keySet());
-        stored.founders().ifPresent(founders -> ids.addAll(founders.voters()));
-        return ids;
-    }
-
-    /** Returns a refusal if one of the peers is known not to support this long id. */
-    private Optional<String> refusalOfOldBuilds(PeerId id, Set<PeerId> peers) {
-        Set<PeerId> old = new TreeSet<>(peers);
-        old.removeAll(versions.silent(peers));
-        old.removeIf(peer -> peer.equals(context.self())
-                ? context.version().includes(LongIds.VERSION)
-                : versions.refusal(LongIds.VERSION, Set.of(peer)).isEmpty());
-        return old.isEmpty()
-                ? Optional.empty()
-                : Optional.of(LongIds.need(id) + "; upgrade " + old + " or raise their libraryVersion");
     }
 
     private void invite(Request request, Progress progress) {
@@ -422,11 +387,7 @@ final class MembershipRequests {
         if (refusal.isPresent()) {
             return refusal.map(ConsensusException.ChangeRefused::new);
         }
-        Optional<PeerId> early = earlyLongId(added(request, progress));
-        if (age >= 0 && early.isPresent()) {
-            return Optional.of(new ConsensusException.ChangeRefused(LongIds.need(early.get()) + "; no answer from "
-                    + versions.silent(progress.membership().members().keySet())));
-        }
+
         Set<PeerId> silent = awaited(request, progress);
         return age < 0
                 ? Optional.empty()

@@ -17,7 +17,6 @@ import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.MigrationAnswer;
@@ -186,14 +185,8 @@ public final class MigrationTurn extends LoopTask {
     private boolean hasCheckedProgress() {
         try {
             return migrations.state().checkProgress(migrations.target());
-        } catch (RuntimeException objection) {
-            if (!isChecked() && Format.CHECKED_MIGRATIONS.isPartOf(context.version())) {
-                // Members with the former build cannot be asked, and would halt on the result of this one.
-                throw new IllegalStateException(
-                        "starting over needs version 5 of the library; run the corrected build on all members, and let"
-                                + " the version rise: " + objection,
-                        objection);
-            }
+        } catch (RuntimeException _) {
+
             // The next part may start over. If it does not, this member objects again before the end.
             return !migrations.haltIfDiskFailed();
         }
@@ -240,11 +233,7 @@ public final class MigrationTurn extends LoopTask {
     private boolean needsConsent(MigrationPart part) {
         long rows = part.getRows()
                 + migrations.status().map(MigrationStatus::rowsDone).orElse(0L);
-        return part.getRowsLeft() == 0 && isChecked() && (rows > 0 || !migrations.hasNeverStopped());
-    }
-
-    private boolean isChecked() {
-        return Format.CHECKED_MIGRATIONS.isWritten(context.options(), apply.version());
+        return part.getRowsLeft() == 0 && (rows > 0 || !migrations.hasNeverStopped());
     }
 
     private void ask(CheckRound open) {
@@ -317,7 +306,7 @@ public final class MigrationTurn extends LoopTask {
         silent = null;
         pace.reset();
         pause(pauseNanos);
-        if (isChecked() && !failure.map(ForeignText::line).equals(migrations.loggedProblem())) {
+        if (!failure.map(ForeignText::line).equals(migrations.loggedProblem())) {
             areCommandsNext = true;
             append(MigrationPart.newBuilder().setVersion(migrations.target()));
         }

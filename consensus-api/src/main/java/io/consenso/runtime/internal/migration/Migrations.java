@@ -19,6 +19,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.CallDigest;
 import io.consenso.runtime.internal.outcome.divergence.Outcomes;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.runtime.proto.MigrationPart;
 import io.consenso.runtime.proto.MigrationProgress;
@@ -96,29 +97,12 @@ public final class Migrations implements StatePart {
 
     /** Returns whether a leader must log parts. */
     public boolean isDue() {
-        return running != null && Format.MIGRATIONS.isPartOf(logged);
+        return running != null && Format.BASE.isPartOf(logged);
     }
 
-    /**
-     * Returns the highest version up to this one that a leader may log. A version with a migration must wait until all
-     * members support migrations. Until it is logged, members can return to older builds.
-     */
-    public Version loggable(Version supported) {
-        Integer next = declared.higher(logged.application());
-        return next == null || Format.MIGRATIONS.isPartOf(supported)
-                ? supported
-                : supported.common(new Version(supported.library(), next - 1));
-    }
-
-    /** Returns the migration that runs, or that waits for the version of the library. */
+    /** Returns the migration that runs. */
     public Optional<MigrationStatus> status() {
-        Version group = logged;
-        Integer next = declared.higher(inEffect);
-        if (next != null && next <= context.version().application() && !Format.MIGRATIONS.isPartOf(group)) {
-            String problem = "it needs version 4 of the library, but the group has version " + group.library()
-                    + "; upgrade all members, and set no lower libraryVersion";
-            return Optional.of(new MigrationStatus(next, 0, 0, Optional.of(problem)));
-        }
+
         return Optional.ofNullable(running)
                 .map(now ->
                         new MigrationStatus(now.version(), now.rowsDone(), now.rowsLeft(), failure.or(now::problem)));
@@ -174,9 +158,9 @@ public final class Migrations implements StatePart {
         takeEffect(next != null && migrates ? next - 1 : logged.application(), index);
         if (migrates) {
             LOG.info("{}: the migration to version {} begins at entry {}", context.name(), next, index);
-            hasNeverStopped = Format.CHECKED_MIGRATIONS.isPartOf(logged);
+            hasNeverStopped = !LegacyRule.UNCHECKED_MIGRATIONS.appliesTo(logged);
             begin(new MigrationStatus(inEffect + 1, 0, 0, Optional.empty()), index);
-            if (Format.CHECKED_MIGRATIONS.isPartOf(logged)) {
+            if (!LegacyRule.UNCHECKED_MIGRATIONS.appliesTo(logged)) {
                 outcomes.migrationBegan(target());
             }
         }
@@ -225,15 +209,14 @@ public final class Migrations implements StatePart {
         }
         boolean isEmpty = !isRestored && apply.changes() == 0;
         try {
-            if (Format.MIGRATIONS.isPartOf(logged)) {
-                withEffects(CallDigest::endVersionRaised, () -> machine.versionRaised(version));
-            } else {
-                // Older builds leave this call out of the digest.
+            if (LegacyRule.UNCHECKED_VERSION_CALL.appliesTo(logged)) {
                 machine.versionRaised(version);
+            } else {
+                withEffects(CallDigest::endVersionRaised, () -> machine.versionRaised(version));
             }
         } catch (Exception e) {
-            // Older builds go on after an exception, and an empty state has nothing that could stay unconverted.
-            if (e instanceof InvariantViolation || (Format.MIGRATIONS.isPartOf(logged) && !isEmpty)) {
+            // An old log goes on after an exception, and an empty state has nothing that could stay unconverted.
+            if (e instanceof InvariantViolation || (!LegacyRule.UNCHECKED_VERSION_CALL.appliesTo(logged) && !isEmpty)) {
                 throw halting("versionRaised", version, index, "correct it, or declare its work as a migration", e);
             }
             LOG.warn("{}: the state machine's versionRaised() threw at entry {}", context.name(), index, e);

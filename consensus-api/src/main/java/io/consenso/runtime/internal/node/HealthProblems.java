@@ -42,6 +42,7 @@ public final class HealthProblems {
         CHECKS_FOR_TAKE_OVER(Effect.STOPS, Integer.MAX_VALUE),
         FRAME_TOO_LONG(Effect.WARNS, 10),
         CONNECTION_REFUSED(Effect.WARNS, 30),
+        PEER_TOO_OLD(Effect.WARNS, 30),
         SNAPSHOT_FAILS(Effect.WARNS, 3_600),
         PEER_MISSES_LOG(Effect.WARNS, 600),
         ARCHIVE_STANDS_STILL(Effect.WARNS, 60),

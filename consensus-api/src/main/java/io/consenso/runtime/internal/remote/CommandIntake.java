@@ -8,7 +8,6 @@ import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
 import java.util.Optional;
@@ -64,9 +63,7 @@ final class CommandIntake {
     }
 
     private CommandBlock check(Admission admission, CommandBlock block) throws MalformedFrameException {
-        if (!Format.REFUSED_COMMANDS.isWritten(context.options(), replica.version())) {
-            return block;
-        }
+
         CommandBlock filtered = admission.filter(block);
         // A client leaves five bytes for the length of each command, which is enough for its mark.
         if (filtered.rejections().size() > 1

@@ -44,7 +44,7 @@ public final class MemberCalls implements Transport.Receiver {
     private final FrameRouter<?> router;
     private final ReplicaContext context;
     private final TaskContext loop;
-    private final ServedReplica replica;
+
     private final AdminCalls admin;
     private final MemberChannel channel;
     private final IncomingCalls incoming;
@@ -75,7 +75,7 @@ public final class MemberCalls implements Transport.Receiver {
         context = loop.context();
         this.loop = loop;
         this.router = router;
-        this.replica = replica;
+
         admin = new AdminCalls(context, replica);
         channel = new MemberChannel(context);
         incoming = new IncomingCalls(context, channel, admin, loop::reportedProgress);
@@ -144,7 +144,7 @@ public final class MemberCalls implements Transport.Receiver {
 
     /** Looks for the member that will execute the request. */
     private void offer(Call call) {
-        Optional<PeerId> target = target(call).map(peer -> isAlreadyDone(call, peer) ? context.self() : peer);
+        Optional<PeerId> target = target(call);
         Optional<ConsensusException> refusal = refusal(call, target);
         if (refusal.isPresent()) {
             fail(call, refusal.get());
@@ -157,20 +157,10 @@ public final class MemberCalls implements Transport.Receiver {
         }
     }
 
-    /** An older leader cannot be asked, but any replica confirms a hand-over to the leader that it knows. */
-    private boolean isAlreadyDone(Call call, PeerId leader) {
-        return replica.isOld(leader) && call.frame.getRequest().getTransferTo().equals(leader.value());
-    }
-
     private Optional<ConsensusException> refusal(Call call, Optional<PeerId> target) {
         Optional<PeerId> leader = loop.reportedProgress().leader();
         if (target.isEmpty() && loop.fault().isPresent()) {
             return loop.fault().map(context::haltedFault);
-        } else if (target.filter(replica::isOld).isPresent()) {
-            return Optional.of(new ConsensusException.NotLeader(
-                    context.self() + " cannot forward the call, because " + target.get()
-                            + " has an older build or libraryVersion; make the call on " + target.get(),
-                    leader));
         } else if (isLate(call)) {
             String reason = target.map(peer -> " gets no answer from " + peer).orElse(" knows no leader");
             return Optional.of(new ConsensusException.NotLeader(context.self() + reason, leader));

@@ -101,7 +101,4 @@ public interface ServedReplica {
 
     /** Returns why commands are refused for lack of space, if they are. */
     Optional<String> spaceRefusal();
-
-    /** Returns whether the peer is known to have an older build, or to be held at its version. */
-    boolean isOld(PeerId peer);
 }

@@ -21,7 +21,6 @@ import io.consenso.runtime.internal.snapshot.SnapshotDemand;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.ConvergenceStep;
 import io.consenso.spi.Frame;
@@ -133,11 +132,7 @@ public final class Convergence extends LoopTask {
         boolean isAccepted = acceptsDifferences
                 || target == raised.application()
                 || (digests.outcomes().guard().isStrict() && !digests.known().isEmpty());
-        return isAccepted
-                && raised.application() > group.application()
-                && Format.DIGESTS.isPartOf(group)
-                && Format.CONVERGENCE.isPartOf(raised)
-                && !reliesOnLog();
+        return isAccepted && raised.application() > group.application() && !reliesOnLog();
     }
 
     /** An application that postpones snapshots, and has never taken one, may be unable to restore one. */

@@ -120,7 +120,7 @@ public final class Repair<M> extends IdleEngine<M> {
     }
 
     public void onAnswer(PeerId from, SnapshotChunk answer) throws MalformedFrameException {
-        search.onAnswer(from, answer, nowNanos);
+        search.onAnswer(from, answer);
     }
 
     @Override
@@ -131,11 +131,6 @@ public final class Repair<M> extends IdleEngine<M> {
     @Override
     public void receive(PeerId from, M message) {
         search.addPeer(from);
-    }
-
-    @Override
-    public void disconnected(PeerId peer) {
-        search.disconnected(peer);
     }
 
     @Override
@@ -225,7 +220,7 @@ public final class Repair<M> extends IdleEngine<M> {
         }
         if (fetch.isEmpty() && nowNanos >= askAtNanos) {
             askAtNanos = nowNanos + retryNanos;
-            search.askNext(needed, damage.committed(before.commitIndex()), nowNanos);
+            search.askNext(needed, damage.committed(before.commitIndex()));
             if (++questions == QUESTIONS_BEFORE_WARNING) {
                 LOG.warn("{}: still {}", loop.context().name(), describe());
             }

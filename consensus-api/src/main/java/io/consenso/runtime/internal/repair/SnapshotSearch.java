@@ -19,35 +19,28 @@ import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.runtime.proto.SnapshotSupply;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * Asks the peers in turn for a snapshot that replaces damaged data. {@link SnapshotSupplier} answers. Loop lane only.
  *
- * <p>The question is a field of the request for a chunk, which every build accepts.
+ * <p>The question is a field of the request for a chunk.
  *
  * <p>A member with data that has applied far enough offers a snapshot, and takes one first if needed. The question
  * names the entries that the replica knows to be committed, so this mostly works without a leader. If a damaged entry
  * was never committed, a leader appends empty entries up to its index.
  */
 public final class SnapshotSearch {
-    /** An older build delays its snapshots for some seconds after each request, so it is asked rarely. */
-    private static final long OLD_BUILD_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final ReplicaContext context;
     private final FrameSender frames;
     private final EntrySearch entries;
     private final NavigableSet<PeerId> peers;
-
-    /** The peers that have not understood the question, and when to ask them again. */
-    private final Map<PeerId, Long> oldBuilds = new TreeMap<>();
 
     private PeerId lastAsked;
     private Optional<Fetch> found = Optional.empty();
@@ -74,11 +67,6 @@ public final class SnapshotSearch {
         peers.add(peer);
     }
 
-    /** Forgets the build of a peer, because it may return with another one. */
-    void disconnected(PeerId peer) {
-        oldBuilds.remove(peer);
-    }
-
     /** Returns a snapshot that contains this entry, if a peer has offered one. */
     Optional<Fetch> found(long index) {
         found = found.filter(fetch -> fetch.meta().index() >= index);
@@ -101,17 +89,11 @@ public final class SnapshotSearch {
     }
 
     /** Asks the next peer for a snapshot that contains this entry, or else for its report on the last damaged entry. */
-    void askNext(long index, List<LogPosition> committed, long nowNanos) {
-        oldBuilds.values().removeIf(until -> until <= nowNanos);
-        List<PeerId> able =
-                peers.stream().filter(peer -> !oldBuilds.containsKey(peer)).toList();
-        if (able.isEmpty()) {
+    void askNext(long index, List<LogPosition> committed) {
+        if (peers.isEmpty()) {
             return;
         }
-        lastAsked = able.stream()
-                .filter(peer -> peer.compareTo(lastAsked) > 0)
-                .findFirst()
-                .orElse(able.get(0));
+        lastAsked = Objects.requireNonNullElse(peers.higher(lastAsked), peers.first());
         SnapshotNeed.Builder need = SnapshotNeed.newBuilder()
                 .setIdentity(IdentityCodec.encode(context.identity().get().orElseThrow()))
                 .setIndexMin(index);
@@ -122,9 +104,9 @@ public final class SnapshotSearch {
         frames.sendToAnyStorage(lastAsked, Envelope.Kind.SNAPSHOT_REQUEST, Frame.of(Headers.encode(request)));
     }
 
-    void onAnswer(PeerId from, SnapshotChunk answer, long nowNanos) throws MalformedFrameException {
+    void onAnswer(PeerId from, SnapshotChunk answer) throws MalformedFrameException {
         if (!answer.hasSupply()) {
-            oldBuilds.put(from, nowNanos + OLD_BUILD_PAUSE_NANOS);
+
             return;
         }
         SnapshotSupply supply = answer.getSupply();
@@ -157,10 +139,10 @@ public final class SnapshotSearch {
         if (found.isPresent()) {
             return "fetches a snapshot from " + found.get().from();
         }
-        String old = oldBuilds.isEmpty() ? "" : "; " + oldBuilds.keySet() + " cannot send one before an upgrade";
+
         if (0 <= commitIndex && commitIndex < index) {
-            return "waits until another member knows that entry " + index + " is committed" + old;
+            return "waits until another member knows that entry " + index + " is committed";
         }
-        return "asks " + peers + " for a snapshot up to entry " + index + old;
+        return "asks " + peers + " for a snapshot up to entry " + index;
     }
 }

@@ -79,7 +79,7 @@ final class StateReplacement {
 
     void onAnswer(PeerId from, SnapshotChunk answer) throws MalformedFrameException {
         if (search != null && loop.progress().leader().equals(Optional.of(from))) {
-            search.onAnswer(from, answer, loop.context().host().nanoTime());
+            search.onAnswer(from, answer);
         }
     }
 
@@ -108,7 +108,7 @@ final class StateReplacement {
             giveUpAtNanos = nowNanos + OFFER_TIMEOUT_NANOS;
         } else if (nowNanos >= askAtNanos) {
             askAtNanos = nowNanos + ASK_NANOS;
-            running.askNext(neededIndex, List.of(), nowNanos);
+            running.askNext(neededIndex, List.of());
         }
         // The engine has not asked for this snapshot, so it must already have committed all entries in it.
         snapshots.fetch(offer.filter(any -> fetchedIndex <= loop.handedToApply()), running::failed);

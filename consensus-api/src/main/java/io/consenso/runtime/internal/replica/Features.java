@@ -51,8 +51,8 @@ import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.timer.GroupTimers;
-import io.consenso.runtime.internal.version.GroupEncoding;
 import io.consenso.runtime.internal.version.InitialVersion;
+import io.consenso.runtime.internal.version.LegacyEncodingSwitch;
 import io.consenso.runtime.internal.version.OldestVersion;
 import io.consenso.runtime.internal.version.VersionAgreement;
 import io.consenso.runtime.internal.version.VersionProposals;
@@ -153,12 +153,11 @@ final class Features {
                     loop,
                     stored,
                     migrations::inEffect,
-                    migrations::loggable,
                     oldest::isRestored,
                     () -> migrations.advice().isPresent());
             // Each part sees what the earlier ones have made of an entry or a version.
             apply.register(List.of(
-                    new GroupEncoding(apply, loop.requests()),
+                    new LegacyEncodingSwitch(apply),
                     oldest,
                     outcomes,
                     effects,
@@ -178,10 +177,16 @@ final class Features {
             clientNotices = new ClientNotices(loop);
             repairs = new Repairs<>(loop, loop.log(), current, apply, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
-            var versions = new VersionAgreement(context, loop.peers(), migrations::loggable, isFounding);
+            var versions = new VersionAgreement(context, loop.peers(), isFounding);
             members = new MembershipChanges(loop, loop.log(), current, bootstrap, versions, repairs::takeOver);
             versionProposals = new VersionProposals(
-                    loop, stored, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
+                    loop,
+                    stored,
+                    versions,
+                    initialVersion,
+                    members::isRequested,
+                    guard::mayServe,
+                    guard::mayRaiseVersion);
             lags = new LearnerLags(loop, () -> outcomes.digest().last() != null);
             Pacing pacing = new Pacing(loop, loop.log(), loop.router(), members::isRequested, lags::onPosition);
             tolerance =

@@ -158,7 +158,8 @@ record HealthCheck(
                 .map(fetch -> "fetches a snapshot from " + fetch.from())
                 .or(() -> joined(context.problems().obstacles()))
                 .or(this::lag)
-                .or(parts.features.initialVersion::problem);
+                .or(parts.features.initialVersion::problem)
+                .or(parts.features.versionProposals::problem);
     }
 
     private Optional<String> lag() {

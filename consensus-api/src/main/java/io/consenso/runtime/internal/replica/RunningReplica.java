@@ -43,7 +43,6 @@ import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.health.ServingAbility;
 import io.consenso.runtime.internal.history.commandlog.LogServer;
 import io.consenso.runtime.internal.history.scan.StateQuestions;
-import io.consenso.runtime.internal.membership.LongIds;
 import io.consenso.runtime.internal.membership.StorageReplacement;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
@@ -317,11 +316,6 @@ public final class RunningReplica implements ServedReplica {
     }
 
     @Override
-    public boolean isOld(PeerId peer) {
-        return features.tolerance.isOld(peer);
-    }
-
-    @Override
     public CompletableFuture<Membership> changeMembership(Membership requested, boolean isForced) {
         return features.members.change(requested, Optional.empty(), isForced);
     }
@@ -389,7 +383,6 @@ public final class RunningReplica implements ServedReplica {
             throw new IllegalArgumentException(
                     "this storage contains a backup, so " + self + " must be the only founder");
         }
-        LongIds.requireAllowed(context.options(), founders.voters());
         // Throws if the options do not suit the founders.
         setup.engine().describe(founders);
         Surroundings.runOnPlatformThread(context.host(), () -> features.bootstrap.found(founders));

@@ -11,7 +11,6 @@ import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.runtime.proto.LogNeed;
@@ -140,7 +139,7 @@ public final class Compaction {
     /** Returns how far the log may go now, up to this entry. A follower asks the leader about the rest. */
     private long beforeCatchUpLog(SnapshotMeta meta, long index) {
         long certain = catchUp.compactTo(log.floor().index());
-        if (index <= certain || !Format.LOG_NEEDS.isPartOf(apply.version())) {
+        if (index <= certain) {
             return index;
         } else if (loop.progress().role() == Role.LEADER) {
             return Math.min(index, catchUp.compactTo(catchUp.neededIndex()));
@@ -155,7 +154,7 @@ public final class Compaction {
     }
 
     void onTaken(Progress progress, Taken taken) {
-        boolean mayAsk = progress.role() != Role.LEADER && Format.LOG_NEEDS.isPartOf(apply.version());
+        boolean mayAsk = progress.role() != Role.LEADER;
         long index = taken.compactTo(mayAsk ? 0 : engine.get().replicatedIndex());
         asked = null;
         if (mayAsk && index < taken.compactTo(Long.MAX_VALUE)) {

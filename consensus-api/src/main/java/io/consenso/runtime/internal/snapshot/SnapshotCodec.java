@@ -6,7 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.internal.files.StateLoading;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -70,7 +70,7 @@ public final class SnapshotCodec {
             restore(machine, in);
             return;
         }
-        if (!Format.COMPRESSED_SNAPSHOTS.isPartOf(EntryCodec.fromProto(header.getVersion()))) {
+        if (LegacyRule.UNCOMPRESSED_SNAPSHOTS.appliesTo(EntryCodec.fromProto(header.getVersion()))) {
             throw new IOException("the snapshot is compressed, but the version of its group does not allow that");
         }
         long length = end.last(Long.BYTES).toLong();

@@ -14,7 +14,7 @@ import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.Admission;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.spi.Host;
 import java.util.function.Consumer;
@@ -82,7 +82,8 @@ public final class GroupTimers extends LoopTask {
             lastFired = timer.name();
             DecodingFailures.clear();
             apply.calls().applyWithoutCaller(command, thrown -> {
-                boolean isParked = isDecodingFailure(timer, thrown) && Format.PARKED_TIMERS.isPartOf(apply.version());
+                boolean isParked =
+                        isDecodingFailure(timer, thrown) && !LegacyRule.NO_PARKED_TIMERS.appliesTo(apply.version());
                 if (isParked) {
                     // A retry after a pause could fall into the rollout of the correction, where the builds differ.
                     timers.park(timer);

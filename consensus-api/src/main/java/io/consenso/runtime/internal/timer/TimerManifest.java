@@ -12,7 +12,7 @@ import io.consenso.Version;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredTimerManifest;
 import io.consenso.spi.Surroundings;
@@ -143,7 +143,8 @@ public final class TimerManifest {
         // Where timers cannot be parked yet, a higher version must suffice as evidence of another build.
         Version group = EntryCodec.fromProto(header.getVersion());
         boolean isSuspect = hasChanged
-                || (!Format.PARKED_TIMERS.isPartOf(group) && context.version().application() > group.application());
+                || (LegacyRule.NO_PARKED_TIMERS.appliesTo(group)
+                        && context.version().application() > group.application());
         try (Stream<Timer> all = timers.all()) {
             all.limit(isWhole ? Long.MAX_VALUE : SCANNED_MAX)
                     .forEachOrdered(timer ->

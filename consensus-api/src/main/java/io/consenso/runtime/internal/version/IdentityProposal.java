@@ -3,9 +3,7 @@
 package io.consenso.runtime.internal.version;
 
 import io.consenso.GroupIdentity;
-import io.consenso.Version;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.wire.Format;
 import java.util.Optional;
 
 /**
@@ -27,19 +25,12 @@ final class IdentityProposal {
      */
     boolean isUrgent(GroupIdentity logged) {
         return !isProposed
-                && logged.historyId() != context.identity().get().orElse(logged).historyId()
-                && Format.IDENTITY.isPartOf(context.version());
+                && logged.historyId() != context.identity().get().orElse(logged).historyId();
     }
 
-    /**
-     * Returns the identity that the leader must propose now, once.
-     *
-     * @param group the version that the group has, or gets with this entry
-     */
-    Optional<GroupIdentity> next(GroupIdentity logged, Version group) {
-        if (isProposed
-                || !Format.IDENTITY.isWritten(context.options(), group)
-                || (logged.groupId() != 0 && !isUrgent(logged))) {
+    /** Returns the identity that the leader must propose now, once. */
+    Optional<GroupIdentity> next(GroupIdentity logged) {
+        if (isProposed || (logged.groupId() != 0 && !isUrgent(logged))) {
             return Optional.empty();
         }
         isProposed = true;

@@ -3,7 +3,6 @@
 package io.consenso.runtime.internal.version;
 
 import io.consenso.ForeignText;
-import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
@@ -14,11 +13,9 @@ import io.consenso.runtime.internal.core.log.PeerStorages;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
-import io.consenso.runtime.internal.wire.Envelope;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 
 /**
@@ -35,28 +32,19 @@ public final class InitialVersion extends LoopTask {
     private final AppliedState apply;
     private final ReplicaOptions options;
     private final Supplier<Version> inEffect;
-    private final UnaryOperator<Version> loggable;
+
     private final BooleanSupplier isRestored;
     private final BooleanSupplier isMigrationStopped;
     private final Holds.Hold hold;
     private final Holds.Hold queries;
 
-    /** What this replica and all peers that it has heard support. */
-    private Version common;
-
     private long untilNanos = NEVER;
     private volatile boolean hasEnded;
 
-    /**
-     * Creates the task.
-     *
-     * @param loggable lowers a version that all members support to one that may be logged
-     */
     public InitialVersion(
             TaskContext loop,
             StoredState stored,
             Supplier<Version> inEffect,
-            UnaryOperator<Version> loggable,
             BooleanSupplier isRestored,
             BooleanSupplier isMigrationStopped) {
         super(loop);
@@ -64,10 +52,10 @@ public final class InitialVersion extends LoopTask {
         this.isRestored = isRestored;
         this.isMigrationStopped = isMigrationStopped;
         this.inEffect = inEffect;
-        this.loggable = loggable;
+
         apply = loop.appliedState();
         options = loop.context().options();
-        common = loop.context().version();
+
         hold = loop.holds().create(AWAITED, Holds.Scope.COMMANDS);
         queries = loop.holds().create(AWAITED, Holds.Scope.READ_INDEX);
         hasEnded = !loop.setup().kind().hasState() || (options.version() == 1 && options.autoRaiseVersion());
@@ -98,13 +86,12 @@ public final class InitialVersion extends LoopTask {
         return inEffect.get().application() < options.oldestVersion();
     }
 
-    /** Returns whether the log has no version, and gets none until a founder is upgraded or started. */
+    /** Returns whether the log has no version yet, and the build of a founder stays unknown until that founder is started. */
     private boolean staysAtFirstVersion() {
         PeerStorages storages = stored.peers();
         boolean lacksFounder = loop.progress().leader().isPresent()
                 && storages.voters().stream().anyMatch(voter -> storages.counted(voter) == FoundingRecord.NONE);
-        return apply.version().equals(Version.FIRST)
-                && (lacksFounder || loggable.apply(common).equals(Version.FIRST));
+        return apply.version().equals(Version.FIRST) && lacksFounder;
     }
 
     @Override
@@ -141,12 +128,5 @@ public final class InitialVersion extends LoopTask {
         untilNanos = isRunning
                 ? Math.min(untilNanos, nowNanos + options.requestTimeout().toNanos() / 2)
                 : NEVER;
-    }
-
-    @Override
-    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
-        if (!hasEnded && !isOtherStorage) {
-            common = common.common(envelope.version());
-        }
     }
 }

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * Decides on the leader when the version of the group rises. Every frame contains the version that its sender supports.
@@ -29,11 +28,13 @@ import java.util.function.UnaryOperator;
  *
  * <p>Each leader of a new group also counts the reports from the founding, once. So the version precedes the first
  * command, even if a founder is slow or has failed since.
+ *
+ * <p>The {@linkplain #floor floor} needs no reports, because a member that does not support it cannot take part anyway.
  */
 public final class VersionAgreement {
     private final PeerId self;
     private final Version own;
-    private final UnaryOperator<Version> loggable;
+
     private final Peers reports;
 
     private final Map<PeerId, Version> ofFounders = new HashMap<>();
@@ -59,14 +60,13 @@ public final class VersionAgreement {
     private final Map<PeerId, Long> joining = new HashMap<>();
 
     /**
-     * @param loggable lowers a version that all members support to one that may be logged
+     *
      * @param isFounding whether the replica starts with an empty log
      */
-    public VersionAgreement(
-            ReplicaContext context, Peers reports, UnaryOperator<Version> loggable, boolean isFounding) {
+    public VersionAgreement(ReplicaContext context, Peers reports, boolean isFounding) {
         this.isFounding = isFounding;
         this.reports = reports;
-        this.loggable = loggable;
+
         self = context.self();
         own = context.version();
         int oldest = context.options().oldestVersion();
@@ -115,12 +115,6 @@ public final class VersionAgreement {
         return hasFlags(peer) && !reports.of(peer).reports(PeerFlag.UNFIT);
     }
 
-    /** Returns whether the peer may take {@link PeerFlag#MANUAL} for a lack of space, and cannot raise the version anyway. */
-    boolean misreadsFlags(PeerId peer, Version group) {
-        Version version = supported(peer).orElse(null);
-        return version != null && !Format.MEMBER_CALLS.isPartOf(version) && group.includes(version);
-    }
-
     /** Returns whether the last call of {@link #next} has held a version back for a member that cannot take part yet. */
     boolean awaitsReplay() {
         return awaitsReplay;
@@ -161,8 +155,8 @@ public final class VersionAgreement {
     }
 
     /**
-     * Returns the version that the leader must propose now, once. Empty if the group already has it, or if a member has
-     * not reported its version.
+     * Returns the version that the leader must propose now, once. Empty if the group already has it, if a member has
+     * not reported its version, or if a group with older data must first reach the {@link #floor}.
      *
      * @param group the version of the group at the applied position
      * @param isEmpty whether the group has had no command
@@ -173,11 +167,14 @@ public final class VersionAgreement {
     Optional<Version> next(
             Version group, Membership membership, boolean isEmpty, boolean isManual, Version approved, Version limit) {
         awaitsReplay = false;
-        Version reached = isRefused ? group : group.union(proposed);
+        Version reached = reached(group);
         // A new group has no former build to go back to.
         boolean isNew = group.equals(Version.FIRST) && (isFounding || isEmpty);
         if (!isNew) {
             endFounding();
+            if (!Format.BASE.isPartOf(group)) {
+                return Optional.empty();
+            }
         }
         if (reached.includes(own.common(limit)) || (isManual && !isNew && reached.includes(approved))) {
             return Optional.empty();
@@ -194,11 +191,9 @@ public final class VersionAgreement {
                                         hasFlags(peer) && reports.of(peer).reports(PeerFlag.MANUAL)))) {
             common = common.common(group.union(approved));
         }
-        common = loggable.apply(common);
+
         // A member whose new build differs from the seals must still be able to go back.
-        awaitsReplay = !isNew
-                && !reached.includes(common)
-                && !others.stream().allMatch(peer -> Format.SEALS.isPartOf(group) ? isFit(peer) : hasFlags(peer));
+        awaitsReplay = !isNew && !reached.includes(common) && !others.stream().allMatch(this::isFit);
         if (reached.includes(common) || awaitsReplay) {
             return Optional.empty();
         }
@@ -208,9 +203,24 @@ public final class VersionAgreement {
             awaitsReplay = true;
             return Optional.empty();
         }
-        proposed = proposed.union(common);
+        return Optional.of(propose(group, common));
+    }
+
+    /** Returns the version that brings the group to {@link Format#FLOOR}, once. Empty if the group has reached it. */
+    Optional<Version> floor(Version group) {
+        return Format.BASE.isPartOf(reached(group)) ? Optional.empty() : Optional.of(propose(group, Format.FLOOR));
+    }
+
+    /** Returns the version that the group has when the pending proposals are applied. */
+    private Version reached(Version group) {
+        return isRefused ? group : group.union(proposed);
+    }
+
+    private Version propose(Version group, Version wanted) {
+        Version raised = wanted.union(Format.FLOOR);
+        proposed = proposed.union(raised);
         isRefused = false;
-        return Optional.of(group.union(common));
+        return group.union(raised);
     }
 
     /** Returns the highest version that all members are known to support. */
@@ -247,7 +257,7 @@ public final class VersionAgreement {
         builds.forEach((peer, build) -> {
             if (!peer.equals(self) && !hasFlags(peer)) {
                 obstacles.add(peer + " does not answer");
-            } else if (!loggable.apply(build.common(newest)).includes(needed)) {
+            } else if (!build.common(newest).includes(needed)) {
                 obstacles.add(peer + " only supports " + SupportedVersion.describe(build.common(newest)));
             } else if (!peer.equals(self) && !isFit(peer)) {
                 obstacles.add(peer + " is not ready");

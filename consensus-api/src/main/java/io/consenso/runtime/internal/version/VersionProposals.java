@@ -32,11 +32,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a leader log a higher version that all members support, and the identity of the group. Every replica copies both
  * into its hard state once it has applied them. A {@link VersionCeiling} may hold the version back.
+ *
+ * <p>A log below {@link Format#FLOOR} is either new, or comes from an earlier release. The leader applies all of it, and then
+ * logs the floor before any command. It does not wait for silent members, the operator or a ceiling.
  */
 public final class VersionProposals extends LoopTask implements EnvelopeFields {
-    /** A new history needs this version for its first entry, which cannot wait for the operator. */
-    private static final Version WITH_IDENTITY = new Version(3, 1);
 
+    private static final String FLOOR_NAME = "version " + Format.FLOOR.library() + " of the library";
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
 
     private final AppliedState apply;
@@ -46,6 +48,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     private final InitialVersion initial;
     private final RaiseRequests requests;
     private final BooleanSupplier isChangingMembers;
+    private final BooleanSupplier mayServe;
     private final BooleanSupplier mayRaise;
     private final @Nullable VersionCeiling ceiling;
     private final Runnable onCeiling = this::announceIfBehind;
@@ -54,12 +57,17 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     /** Commands wait while this leader cannot tell whether it must log the beginning of a history before them. */
     private final Holds.Hold newHistory;
 
+    /** Commands, and the entries that wait with them, must not enter the log under the rules of an older version. */
+    private final Holds.Hold belowFloor;
+
     /** Whether the last run of this leader has proposed all that is due. */
     private boolean isUpToDate;
 
     /**
      * Creates the task.
      *
+     * @param mayServe false while this build contradicts the log or the other members. It must then leave the data as it is, so
+     *     that the former build can still open it
      * @param mayRaise false while a new version would hide a divergence, and prevent a downgrade to the former build
      */
     public VersionProposals(
@@ -68,12 +76,14 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
             VersionAgreement versions,
             InitialVersion initial,
             BooleanSupplier isChangingMembers,
+            BooleanSupplier mayServe,
             BooleanSupplier mayRaise) {
         super(loop);
         this.versions = versions;
         this.initial = initial;
         requests = new RaiseRequests(loop, versions);
         this.isChangingMembers = isChangingMembers;
+        this.mayServe = mayServe;
         this.mayRaise = mayRaise;
         apply = loop.appliedState();
         this.stored = stored;
@@ -86,6 +96,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
             ceiling.onLogged(stored.version());
         }
         newHistory = loop.holds().create("the beginning of a new history", Holds.Scope.COMMANDS);
+        belowFloor = loop.holds().create(FLOOR_NAME, Holds.Scope.COMMANDS);
     }
 
     /** Raises the version for the operator, if this replica leads. Returns the logged version. Any thread. */
@@ -97,6 +108,20 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
             loop.context().callbacks().fail(call, ReplicaContext.closedFault());
         }
         return call;
+    }
+
+    /** Returns why the replica is not ready, if its group has not reached the floor. A witness never learns that. Any thread. */
+    public Optional<String> problem() {
+        return isBelowFloor() && loop.setup().kind().hasState()
+                ? Optional.of(
+                        "waits for " + FLOOR_NAME + ", but the group has version "
+                                + apply.version().library()
+                                + ". If its leader runs release 0.8, run consenso raise-version, or upgrade all members at once")
+                : Optional.empty();
+    }
+
+    private boolean isBelowFloor() {
+        return !Format.BASE.isPartOf(apply.version());
     }
 
     private void announceIfBehind() {
@@ -112,18 +137,21 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
 
     @Override
     public int flagsFor(PeerId to) {
-        return PeerFlag.MANUAL.bitIf(waitsForOperator() && !versions.misreadsFlags(to, apply.version()));
+        return PeerFlag.MANUAL.bitIf(waitsForOperator());
     }
 
     @Override
     protected State state() {
-        if (!requests.isEmpty() || (loop.isLeader() && (versions.awaitsReplay() || isRiseBlocked()))) {
+        if (!requests.isEmpty()
+                || (loop.isLeader() && (isBelowFloor() || versions.awaitsReplay() || isRiseBlocked()))) {
             return State.BUSY;
         }
         boolean isStored = stored.version().includes(apply.version())
                 && stored.groupId() == loop.context().identity().groupId();
         // An idle task sets no flags.
-        return isStored && !waitsForOperator() && (!loop.isLeader() || isUpToDate) ? State.IDLE : State.WATCHING;
+        return isStored && !belowFloor.isTaken() && !waitsForOperator() && (!loop.isLeader() || isUpToDate)
+                ? State.IDLE
+                : State.WATCHING;
     }
 
     /**
@@ -141,7 +169,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
 
     @Override
     protected long wakeAt(long nowNanos) {
-        return pollWhile(newHistory.isTaken() || !requests.isEmpty(), nowNanos);
+        return pollWhile(belowFloor.isTaken() || newHistory.isTaken() || !requests.isEmpty(), nowNanos);
     }
 
     /** Listens from the first run on, because no {@link #onStop} follows a failed start. */
@@ -157,11 +185,11 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     protected void beforeProposals(long nowNanos) {
         boolean knowsVersion = apply.hasAppliedInheritedLog();
         boolean isUrgent = loop.isLeader() && identity.isUrgent(apply.identity());
-        boolean precedesCommands = isUrgent || (loop.isLeader() && lacksFirstVersion());
+        belowFloor.set(loop.isLeader() && isBelowFloor());
         isUpToDate = loop.entries().mayAppend(EntryKind.VERSION)
                 && knowsVersion
-                && (precedesCommands || initial.isWaiting() || !isChangingMembers.getAsBoolean());
-        newHistory.set(precedesCommands && !isUpToDate);
+                && (isUrgent || isBelowFloor() || initial.isWaiting() || !isChangingMembers.getAsBoolean());
+        newHistory.set(isUrgent && !isUpToDate);
         if (!requests.isEmpty()) {
             requests.advance(
                     Optional.ofNullable(ceiling)
@@ -170,15 +198,8 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
                     nowNanos);
         }
         if (isUpToDate) {
-            proposeIfDue(isUrgent ? requests.approved().union(WITH_IDENTITY) : requests.approved());
+            proposeIfDue(requests.approved());
         }
-    }
-
-    /** The version of a new group must precede its first session, or the first commands would get the legacy encoding. */
-    private boolean lacksFirstVersion() {
-        return apply.version().equals(Version.FIRST)
-                && Format.LOSSLESS_JSON.isPartOf(loop.context().version())
-                && initial.isEmpty();
     }
 
     private Optional<String> ownObstacle() {
@@ -205,8 +226,14 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
                         approved,
                         limit)
                 : Optional.empty();
+        // A new group would lose its chance to begin at the application version of its founders.
+        boolean awaitsFounders = apply.version().equals(Version.FIRST) && initial.isWaiting();
+        if (raised.isEmpty() && !awaitsFounders && mayServe.getAsBoolean()) {
+            raised = versions.floor(apply.version());
+        }
         Version version = raised.orElse(apply.version());
-        Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
+        Optional<GroupIdentity> logged =
+                Format.BASE.isPartOf(version) ? identity.next(apply.identity()) : Optional.empty();
         if (raised.isPresent() || logged.isPresent()) {
             EntryHeader.Builder fields = EntryHeader.newBuilder().setVersion(EntryCodec.toProto(version));
             logged.map(IdentityCodec::encode).ifPresent(fields::setIdentity);

@@ -38,7 +38,7 @@ public record Envelope(
     /** The number of bytes before the content. */
     public static final int LENGTH = 40;
 
-    /** A frame of the engine with a {@link DigestSample} before its content. Only from version 3 of the library on. */
+    /** A frame of the engine with a {@link DigestSample} before its content.  */
     private static final byte ENGINE_WITH_DIGEST = 0x41;
 
     private static final int DIGEST_LENGTH = Long.BYTES + Integer.BYTES;
@@ -76,7 +76,7 @@ public record Envelope(
         SNAPSHOT_CHUNK(4),
         /** The receiver has sent a frame from a storage that differs from the one that the sender knows. */
         STORAGE_MISMATCH(5),
-        /** The sender replaces the storage that the receiver knows. Only for 0.2 and 0.3, which learn from no other. */
+        /** The sender replaces the storage that the receiver knows. Release 0.8 still sends it, and receivers ignore it. */
         STORAGE_REPLACED(6),
         /** The sender introduces itself. */
         HELLO(7),

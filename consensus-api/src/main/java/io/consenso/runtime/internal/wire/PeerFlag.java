@@ -16,7 +16,7 @@ public enum PeerFlag {
     /** The sender lets the version rise only at the request of the operator. */
     MANUAL(8),
 
-    /** The sender hangs or is suspended. A build without {@link Format#CANNOT_SERVE} would take it for a slow clock. */
+    /** The sender hangs or is suspended.  */
     CANNOT_SERVE(0x80);
 
     private final int bit;

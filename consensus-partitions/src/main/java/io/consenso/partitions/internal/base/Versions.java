@@ -10,8 +10,6 @@ import java.util.Optional;
 
 /** Converts and describes versions. */
 public final class Versions {
-    /** What every node with partitions supports. No more is known of a node of 0.4, which reports no version. */
-    public static final Version OLDEST = new Version(4, 1);
 
     private Versions() {}
 
@@ -22,14 +20,9 @@ public final class Versions {
                 .build();
     }
 
-    /** Returns at least {@link #OLDEST}, also for a missing field. */
+    /** Returns at least {@link Version#FIRST}, also for a missing field. */
     public static Version decode(VersionPair version) {
-        return OLDEST.union(new Version(version.getLibrary(), version.getApplication()));
-    }
-
-    /** Returns whether no node of 0.4 can hold a copy with this version. */
-    public static boolean excludesOldest(Version version) {
-        return version.library() > OLDEST.library();
+        return Version.FIRST.union(new Version(version.getLibrary(), version.getApplication()));
     }
 
     public static String describe(Version version) {

@@ -23,7 +23,6 @@ import io.consenso.partitions.proto.Row;
 import io.consenso.partitions.proto.TableChange;
 import io.consenso.partitions.proto.TableHeader;
 import io.consenso.runtime.Replica;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.Host;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -144,15 +143,11 @@ public final class Controller {
         return overview.map(Overview::picture).map(versions::addTo);
     }
 
-    /** Logs the pause or its end soon, unless the request is outdated. Returns why it is refused. */
-    public Optional<String> onPauseRequest(Pause next) {
-        if (!Format.PAUSED_MOVES.isPartOf(replica.status().version())) {
-            return Optional.of(
-                    "pausing moves needs version 5 of the library; upgrade all nodes, and raise the version");
-        } else if (isNext(next)) {
+    /** Logs the pause or its end soon, unless the request is outdated. */
+    public void onPauseRequest(Pause next) {
+        if (isNext(next)) {
             requestedPause = next;
         }
-        return Optional.empty();
     }
 
     private boolean isNext(Pause pause) {

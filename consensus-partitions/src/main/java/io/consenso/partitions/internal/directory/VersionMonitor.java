@@ -14,6 +14,7 @@ import io.consenso.partitions.proto.NodeVersion;
 import io.consenso.partitions.proto.Picture;
 import io.consenso.partitions.proto.SetVersion;
 import io.consenso.partitions.proto.VersionPair;
+import io.consenso.runtime.internal.wire.Format;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +75,7 @@ final class VersionMonitor {
                 .removeIf(node -> !list.members().containsKey(node.getKey())
                         && node.getValue().holdings().getPartitionsCount() == 0);
         countRounds(nowNanos);
-        Version logged = all(NodeVersion::getLogged).reduce(Versions.OLDEST, Version::union);
+        Version logged = all(NodeVersion::getLogged).reduce(Format.FLOOR, Version::union);
         Version newest = all(NodeVersion::getBuild).reduce(logged, Version::union);
         Version common = all(NodeVersion::getBuild).reduce(newest, Version::common);
         Optional<String> unknown = unknownBuilds(list);
@@ -159,13 +160,9 @@ final class VersionMonitor {
                 || (copy.getStage() == Holding.Stage.MEMBER && !copy.getReady());
     }
 
-    /**
-     * Names the old nodes that have joined. For one that still waits for a copy, the stuck move names the version. Of a node
-     * of 0.4, only the version of the library is known.
-     */
+    /** Names the old nodes that have joined. For one that still waits for a copy, the stuck move names the version. */
     private Optional<String> tooOldFor(Version logged) {
-        return olderThan(
-                logged, node -> node.getHasAllCopies() && (node.hasVersion() || Versions.excludesOldest(logged)));
+        return olderThan(logged, NodeState::getHasAllCopies);
     }
 
     private Optional<String> olderThan(Version needed, Predicate<NodeState> counts) {
@@ -174,8 +171,7 @@ final class VersionMonitor {
             NodeState state = node.state();
             Version build = Versions.decode(state.getVersion().getBuild());
             if (!build.includes(needed) && counts.test(state)) {
-                old.add(id
-                        + (state.hasVersion() ? " only supports " + Versions.describe(build) : " runs Consenso 0.4"));
+                old.add(id + " only supports " + Versions.describe(build));
             }
         });
         return listed(old.build());

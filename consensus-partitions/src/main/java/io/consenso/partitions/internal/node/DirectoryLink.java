@@ -11,7 +11,6 @@ import io.consenso.internal.advice.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
-import io.consenso.partitions.internal.base.Versions;
 import io.consenso.partitions.internal.base.WantedList;
 import io.consenso.partitions.internal.directory.Controller;
 import io.consenso.partitions.internal.directory.DirectoryMachine;
@@ -341,7 +340,7 @@ final class DirectoryLink {
         boolean isRecent = reply.getSequence() - answered > 0 && sequence - reply.getSequence() >= 0;
         if (!isRecent || !leader.orElse(from).equals(from)) {
             return;
-        } else if (!store.isCurrentOrLater(reply.getDirectory()) || !isOfOwnSet(reply)) {
+        } else if (!store.isCurrentOrLater(reply.getDirectory()) || !SetIds.matches(store.record(), reply.getSet())) {
             // Without the ticket of this reply, the reports of this node have no effect there.
             foreignLeader = Optional.of(from);
             refusal = Optional.of(from + " leads another directory");
@@ -366,17 +365,6 @@ final class DirectoryLink {
             tried.remove(from);
             report(from);
         }
-    }
-
-    /** A leader of 0.4 names no set. It is trusted if the copies of this node show that their set may have such a build. */
-    private boolean isOfOwnSet(Reply reply) {
-        if (reply.hasSet()) {
-            return SetIds.matches(store.record(), reply.getSet());
-        }
-        boolean knowsVersion = replicas.unloaded().isEmpty() || version.logged().includes(Versions.OLDEST);
-        return reply.getDirectory().getGroupId()
-                        == store.record().getDirectory().getGroupId()
-                || (knowsVersion && !Versions.excludesOldest(version.logged()));
     }
 
     /** Returns whether calls may follow this answer. They leave the set only if a restore has replaced all its data. */

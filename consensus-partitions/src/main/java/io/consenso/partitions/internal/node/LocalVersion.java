@@ -10,6 +10,7 @@ import io.consenso.partitions.internal.base.Versions;
 import io.consenso.partitions.proto.NodeVersion;
 import io.consenso.partitions.proto.Reply;
 import io.consenso.partitions.proto.SetVersion;
+import io.consenso.runtime.internal.wire.Format;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,10 +24,6 @@ import java.util.concurrent.atomic.AtomicReference;
 final class LocalVersion implements VersionCeiling {
     private static final SetVersion NO_LEADER =
             SetVersion.newBuilder().setObstacle("the directory does not answer").build();
-    private static final SetVersion OLD_LEADER = SetVersion.newBuilder()
-            .setCeiling(Versions.encode(Versions.OLDEST))
-            .setObstacle("the leader of the directory runs Consenso 0.4")
-            .build();
 
     private final Settings settings;
     private final Version build;
@@ -49,13 +46,13 @@ final class LocalVersion implements VersionCeiling {
     }
 
     /** Returns the highest version that a copy has had in this process, or {@link Version#FIRST} if none has started. */
-    Version logged() {
+    private Version logged() {
         return Objects.requireNonNull(logged.get());
     }
 
     void onReply(Reply reply) {
         SetVersion before = set;
-        set = reply.hasVersion() ? reply.getVersion() : OLD_LEADER;
+        set = reply.getVersion();
         if (!set.getCeiling().equals(before.getCeiling())) {
             listeners.forEach(Runnable::run);
         }
@@ -80,7 +77,7 @@ final class LocalVersion implements VersionCeiling {
                     .union(new Version(1, settings.replicas().oldestVersion()));
         }
         // A new directory must work before it can hear the nodes. A new partition waits, to begin at their version.
-        return group.equals(settings.names().directory()) ? Versions.OLDEST : Version.FIRST;
+        return group.equals(settings.names().directory()) ? Format.FLOOR : Version.FIRST;
     }
 
     @Override

@@ -81,9 +81,7 @@ record Lookups(
         if (!mayAdminister) {
             refuse(from, query, "this client has no certificate of an administrator");
         } else if (link.controller().isPresent()) {
-            link.controller()
-                    .flatMap(controller -> controller.onPauseRequest(request.getNext()))
-                    .ifPresent(reason -> refuse(from, query, reason));
+            link.controller().get().onPauseRequest(request.getNext());
         } else if (query.getOrigin().isEmpty()) {
             PauseRequest.Builder passed =
                     request.toBuilder().setQuery(query.toBuilder().setOrigin(from.value()));

@@ -17,7 +17,7 @@ final class SetFilter {
     private long otherHeardAtNanos;
     private volatile boolean isReplaced;
 
-    /** Returns whether calls may follow this answer. Nodes of 0.4 name no set, and new ones may not have the final one. */
+    /** Returns whether calls may follow this answer. A new node may not have the final id of its set yet. */
     boolean accepts(Located answer, boolean mayChangeSet, long nowNanos) {
         SetIdentity set = answer.getSet();
         if (set.getId() == 0 || !answer.hasLayout()) {

@@ -6,7 +6,6 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.StateView;
 import io.consenso.internal.codec.DecodingFailures;
-import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.internal.disk.TableCodec;
 import io.consenso.spi.NamedTable;
@@ -222,11 +221,11 @@ public final class Table<K, V> implements NamedTable<K, V> {
     /** Returns the bytes under which the row of a key is stored. A row from the {@link LegacyEncoding} stays where it is. */
     byte[] storedKey(K key, Indexes.Rows rows) {
         byte[] encoded = encodeKey(key);
-        if (fields != null || !DownConversion.isUsed()) {
+        if (fields != null || !LegacyEncoding.hasDiffered()) {
             return encoded;
         }
         // The codec of the keys may wrap one for JSON, so it must run again.
-        byte[] legacy = LegacyEncoding.callToCompare(() -> encodeKey(key));
+        byte[] legacy = LegacyEncoding.callForLookup(() -> encodeKey(key));
         return Arrays.equals(legacy, encoded) || rows.get(name, legacy) == null ? encoded : legacy;
     }
 
@@ -278,7 +277,7 @@ public final class Table<K, V> implements NamedTable<K, V> {
         @Override
         public <K> List<Bytes> storedKeys(NamedTable<K, ?> named, K key) {
             Table<K, ?> table = (Table<K, ?>) named;
-            Bytes legacy = Bytes.wrap(LegacyEncoding.callToCompare(() -> table.encodeKey(key)));
+            Bytes legacy = Bytes.wrap(LegacyEncoding.callForLookup(() -> table.encodeKey(key)));
             return List.of(legacy, Bytes.wrap(table.encodeKey(key)));
         }
 

@@ -155,9 +155,7 @@ class PartitionInputTest extends PartitionedTest {
         assertThatThrownBy(() -> builder.zone("")).hasMessageContaining("a zone must have");
         assertThatThrownBy(() -> builder.drainTimeout(Duration.ofSeconds(-1))).hasMessageContaining("drainTimeout");
         assertThatThrownBy(() -> builder.moveFromSilentNodeAfter(Duration.ZERO)).hasMessageContaining("positive");
-        assertThatThrownBy(() -> builder.options(
-                        ReplicaOptions.builder().libraryVersion(3).build()))
-                .hasMessageContaining("libraryVersion");
+
         assertThatThrownBy(() -> builder.options(ReplicaOptions.builder()
                         .preferredLeaders(List.of(PeerId.of("a")))
                         .build()))

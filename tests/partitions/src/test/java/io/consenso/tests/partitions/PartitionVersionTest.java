@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** All partitions share one version. Each has a single copy here, so that its own members hold nothing back. */
 @Tag("slow")
 class PartitionVersionTest extends PartitionedTest {
-    private static final Version OLD = new Version(4, 1);
+    private static final Version OLD = new Version(ReplicaOptions.defaults().libraryVersion(), 1);
     private static final Version NEW = new Version(ReplicaOptions.defaults().libraryVersion(), 2);
 
     private final Set<Integer> upgraded = new HashSet<>();
@@ -46,7 +46,6 @@ class PartitionVersionTest extends PartitionedTest {
             Version build = upgraded.contains(number) ? NEW : OLD;
             builder.copies(1)
                     .options(cluster.options
-                            .libraryVersion(build.library())
                             .version(build.application())
                             .autoRaiseVersion(!manual.contains(number))
                             .build());
@@ -256,21 +255,5 @@ class PartitionVersionTest extends PartitionedTest {
 
         @Override
         public void applyPart(int version, Bytes changes) {}
-    }
-
-    /** A corrected migration may have to start over, which needs version 5 of the library. */
-    @Test
-    void aStoppedMigrationDoesNotHoldTheVersion() {
-        found();
-        cluster.settings = (number, builder) -> builder.copies(1)
-                .options(cluster.options.version(2).build())
-                .stateMachine(partition -> new StoppedMigration());
-        restart(NEW, 1, 2, 3, 4);
-        cluster.until(() -> copies(0).anyMatch(copy -> copy.advice().orElse("").contains("cannot convert")));
-        cluster.options.libraryVersion(NEW.library());
-        restart(NEW, 1, 2, 3, 4);
-        cluster.until(() -> all().boxed()
-                .flatMap(this::copies)
-                .allMatch(copy -> copy.status().version().library() == NEW.library()));
     }
 }

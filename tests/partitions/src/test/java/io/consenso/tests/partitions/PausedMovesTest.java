@@ -3,9 +3,7 @@
 package io.consenso.tests.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.ConsensusException;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
@@ -14,7 +12,6 @@ import io.consenso.tests.runtime.fixture.PartitionedTest;
 import io.consenso.tests.runtime.fixture.Tally;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -81,18 +78,6 @@ class PausedMovesTest extends PartitionedTest {
         cluster.run(8_000);
 
         assertThat(holders(call(1, Partitions::placement))).isEqualTo(holders(before));
-    }
-
-    @Test
-    void aPauseIsRefusedWhileAnOlderBuildCouldLead() {
-        prepare(1);
-        cluster.options.libraryVersion(4);
-        cluster.found(1, 2, 3);
-
-        IntStream.of(1, 2, 3)
-                .forEach(node -> assertThatThrownBy(() -> call(node, Partitions::pauseMoves))
-                        .hasCauseInstanceOf(ConsensusException.ChangeRefused.class)
-                        .hasMessageContaining("version 5"));
     }
 
     @Test

@@ -85,10 +85,7 @@ class SetIdentityTest extends PartitionedTest {
                         .partitions(cluster.count)
                         .engine(engine())
                         .stateMachine(partition -> new Tally())
-                        .options(ReplicaOptions.builder()
-                                .libraryVersion(4)
-                                .servesClients(true)
-                                .build())
+                        .options(ReplicaOptions.builder().servesClients(true).build())
                         .autopilot(cluster.autopilots)
                         .start(node, () -> SimulatedPartitions.addresses(OTHERS));
             }

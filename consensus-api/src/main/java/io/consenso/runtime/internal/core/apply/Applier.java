@@ -22,8 +22,8 @@ import io.consenso.runtime.internal.core.request.Sessions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.SupportedVersion;
 import io.consenso.runtime.internal.wire.Work;
@@ -208,7 +208,7 @@ final class Applier {
     }
 
     private boolean isClosing(OpenSession request) {
-        return request.getClose() && Format.CLOSED_SESSIONS.isPartOf(version);
+        return request.getClose() && !LegacyRule.NO_SESSION_CLOSING.appliesTo(version);
     }
 
     private void open(OpenSession request) {
@@ -364,7 +364,8 @@ final class Applier {
         SnapshotHeader.Builder header = sessions.capture().toBuilder()
                 .setStyle(replication.style())
                 .setChangedAt(replication.logsUpdates() ? changedAt : 0)
-                .setCompressed(Format.COMPRESSED_SNAPSHOTS.isWritten(context.options(), version));
+                .setCompressed(
+                        context.options().compressSnapshots() && !LegacyRule.UNCOMPRESSED_SNAPSHOTS.appliesTo(version));
         if (!version.equals(Version.FIRST)) {
             header.setVersion(EntryCodec.toProto(version));
         }

@@ -113,8 +113,7 @@ final class ParallelQueries {
 
         /**
          * Moves the queries of remote clients and of the library to the front, so that they do not wait for callbacks. After a
-         * lane has waited, the queries of the application run only as fast as those. A client of release 0.3 depends on this,
-         * because it does not mark its renewals.
+         * lane has waited, the queries of the application run only as fast as those.
          */
         private void letOthersPass() {
             if (hasNewOthers) {

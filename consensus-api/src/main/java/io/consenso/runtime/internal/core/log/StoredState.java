@@ -119,7 +119,7 @@ public final class StoredState {
         }
     }
 
-    /** The fields are those in which 0.2 and 0.3 look for the same facts. */
+    /** Uses the fields in which every release has stored these facts, so that one decoder reads all of them. */
     private void encodeRecord(RuntimeState.Builder state) {
         boolean namesSelf = record.idOf(self) == storageId;
         state.addAllPeers(record.only(name -> !namesSelf || !name.equals(self))

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.core.loop;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.Version;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.log.LogMemory;
@@ -20,6 +21,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Block;
 import io.consenso.spi.Entry;
@@ -89,6 +91,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     @Override
     public void onConnect(PeerId peer) {
         context.problems().clear(HealthProblems.Kind.CONNECTION_REFUSED, peer);
+
         tasks.all().forEach(task -> task.onConnect(peer));
     }
 
@@ -166,6 +169,12 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private void check(PeerId from, Bytes frame) throws MalformedFrameException {
         Envelope envelope = Envelope.parse(frame);
         senders.recheck(from);
+        // The handshake stays open: a recovery asks with the version of its data, and must learn that the group still
+        // runs.
+        if (!Format.BASE.isPartOf(envelope.version()) && !envelope.kind().isAboutStorages()) {
+            refuseOldPeer(from, envelope.version());
+            return;
+        }
         if (envelope.isFor(log.stored().storageId())) {
             log.requireComplete(from, envelope.disks().seenCount());
         }
@@ -183,10 +192,20 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         }
     }
 
+    private void refuseOldPeer(PeerId peer, Version supported) {
+        String text = "ignores " + peer + ", which only supports version " + supported.library()
+                + " of the library. Start it with release 0.8 or later, and without a libraryVersion below "
+                + Format.FLOOR.library();
+        if (context.problems().report(HealthProblems.Kind.PEER_TOO_OLD, peer, text)) {
+            LOG.warn("{}: {}", context.name(), text);
+        }
+    }
+
     private void showEnvelope(PeerId from, Envelope envelope) {
         long now = context.host().nanoTime();
         boolean isOther = peers.isOther(from, envelope.storageId());
         if (!isOther && !senders.isKnown(from)) {
+            context.problems().clear(HealthProblems.Kind.PEER_TOO_OLD, from);
             tasks.all().forEach(LoopTask::onNewPeer);
         }
         if (!isOther && senders.record(from, envelope, now, loop.tickedAt())) {

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer has said about itself since it connected. Loop lane only, except {@link #lacks}. */
+/** What a peer has said about itself since it connected. Loop lane only. */
 public final class PeerView {
     private static final long NONE = Long.MIN_VALUE;
     private static final long LAG_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private volatile @Nullable Version version;
+    private @Nullable Version version;
     private byte flags;
     private boolean isAsleep;
     private long versionRound = NONE;
@@ -84,11 +84,6 @@ public final class PeerView {
     /** Returns whether the peer is known to support the format. */
     public boolean supports(Format format) {
         return version != null && format.isPartOf(version);
-    }
-
-    /** Returns whether the peer is known to have an older build, or to be held at an older version. */
-    public boolean lacks(Format format) {
-        return version != null && !format.isPartOf(version);
     }
 
     /** Returns the version, if the peer has reported it since this {@linkplain Peers#beginRound round} began. */

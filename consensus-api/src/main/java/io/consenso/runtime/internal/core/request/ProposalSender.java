@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Packs the {@link Proposals} into blocks, repeats those that may be lost, and fails those that are late. Loop lane only,
@@ -30,8 +28,6 @@ public final class ProposalSender {
 
     /** What the apply lane has found in the log. It wakes the loop lane after each report. */
     private final Queue<Runnable> reports = new ConcurrentLinkedQueue<>();
-
-    private volatile @Nullable UnaryOperator<Bytes> conversion;
 
     /** The sequence number of the next command to send. */
     private long next = 1;
@@ -111,13 +107,13 @@ public final class ProposalSender {
     }
 
     private CommandBlock encode(long session, long floor, List<Proposal> commands, int size) {
-        UnaryOperator<Bytes> convert = conversion;
+
         CommandBlock.Writer writer = new CommandBlock.Writer(size);
         long first = next;
         for (Proposal command : commands) {
             command.sendings++;
             lastRenewal = command.isRenewal() ? Math.max(lastRenewal, next) : lastRenewal;
-            writer.add(convert == null ? command.command : convert.apply(command.command));
+            writer.add(command.command);
             next++;
         }
         return CommandBlock.of(session, floor, first, attempt, writer.finish());
@@ -152,11 +148,6 @@ public final class ProposalSender {
      */
     boolean maySend(long bytesLimit, long applyNanos, long commitNanos, long nowNanos, Runnable task) {
         return hasUnsent() && proposals.maySend(bytesLimit, repeatedBytes, applyNanos, commitNanos, nowNanos, task);
-    }
-
-    /** Sets or removes a function that converts each command when it is sent. Its result must not be longer. Any thread. */
-    public void convertWith(@Nullable UnaryOperator<Bytes> function) {
-        conversion = function;
     }
 
     /** Returns a block without commands, which reports the lowest sequence number that this replica still waits for. */

@@ -62,14 +62,8 @@ public final class RemoteSessions {
         private final RequestTimes.OfSession times = new RequestTimes.OfSession();
         private final ApplyCost cost;
 
-        /** Whether the client raises its attempt if results are missing. Older builds expect repetitions unasked. */
-        private volatile boolean reportsLosses;
-
-        /** The highest attempt of the applied blocks. Apply lane only. */
+        /** The highest attempt of the applied blocks. A client raises it if results are missing. Apply lane only. */
         private int attempt = -1;
-
-        /** The entry of the last results. Apply lane only. */
-        private long lastIndex;
 
         /** How many frames with commands have arrived. A lost update only moves a sample. */
         private long frames;
@@ -129,7 +123,7 @@ public final class RemoteSessions {
                 || (commands.getToken() != 0 && commands.getToken() != owner.fence.token)) {
             return null;
         }
-        owner.reportsLosses = commands.getReportsLosses();
+
         return owner.fence;
     }
 
@@ -232,10 +226,10 @@ public final class RemoteSessions {
         }
         int known = Math.max(fresh.size(), session.replyCount());
         boolean isNew = !fresh.isEmpty() && next - fresh.size() == block.first();
-        boolean isFirst = index != owner.lastIndex || fresh.isEmpty();
-        boolean repeats = !isNew && (block.attempt() > owner.attempt || (!owner.reportsLosses && isFirst));
+
+        boolean repeats = !isNew && block.attempt() > owner.attempt;
         owner.attempt = Math.max(owner.attempt, block.attempt());
-        owner.lastIndex = index;
+
         List<Reply> replies = repeats && known > fresh.size() ? session.replies() : fresh;
         ClientResults.Builder results = ClientResults.newBuilder()
                 .setSession(session.id())

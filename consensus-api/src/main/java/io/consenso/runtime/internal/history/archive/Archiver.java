@@ -383,7 +383,7 @@ public final class Archiver extends LoopTask implements MetricSource {
             long seconds = Duration.ofNanos(schedule.lagNanos(now)).toSeconds();
             texts.add(
                     copiers == null
-                            ? "archives nothing until the group has version 3 of the library"
+                            ? "archives nothing until the leader has logged the id of the group"
                             : "the archive is " + seconds + " s behind");
         }
         rivals.advice().ifPresent(texts::add);

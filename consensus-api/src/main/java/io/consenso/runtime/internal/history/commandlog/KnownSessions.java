@@ -10,7 +10,7 @@ import io.consenso.runtime.internal.core.request.ReplyMemory;
 import io.consenso.runtime.internal.core.request.Sessions;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
@@ -65,7 +65,7 @@ final class KnownSessions implements Deduplicator {
     }
 
     private boolean isClosing(OpenSession request) {
-        return request.getClose() && Format.CLOSED_SESSIONS.isPartOf(version);
+        return request.getClose() && !LegacyRule.NO_SESSION_CLOSING.appliesTo(version);
     }
 
     private void raise(long index, Version raised, EntryCodec.Batch batch) {

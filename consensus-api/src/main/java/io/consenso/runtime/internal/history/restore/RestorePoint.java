@@ -114,7 +114,7 @@ public record RestorePoint(ArchivedHistory history, Moment moment, LogPoint last
             }
             target.beginLogAfter(snapshot.index());
             copyLog(new LogPoint(snapshot.index(), snapshot.timeMillis()), target, damage);
-            // Last, because release 0.4 takes a restore as complete once it has a snapshot.
+            // Last, so that an interrupted restore leaves no snapshot without the log that follows it.
             writing.commit();
             return true;
         }

@@ -6,7 +6,6 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.EntryHeader;
 import java.util.concurrent.CompletableFuture;
@@ -23,9 +22,7 @@ public final class CheckRequests extends LoopTask {
 
     /** Logs a check, if this replica leads. Returns the index of the next check that it applies. */
     public CompletableFuture<Long> begin() {
-        if (!Format.DIGESTS.isPartOf(loop.appliedState().version())) {
-            throw new IllegalArgumentException("a check needs version 3 of the library on all members");
-        }
+
         CompletableFuture<Long> logged = check.next();
         loop.context().callbacks().failAfter(loop.context().options().requestTimeout(), logged);
         isWanted = true;

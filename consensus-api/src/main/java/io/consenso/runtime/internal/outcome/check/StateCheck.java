@@ -7,7 +7,6 @@ import io.consenso.DiskState;
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
-import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.core.apply.Views;
@@ -19,12 +18,10 @@ import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
 import io.consenso.runtime.internal.snapshot.OtherCapture;
 import io.consenso.runtime.internal.wire.CheckProblems;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
-import io.consenso.spi.Surroundings;
 import java.io.BufferedOutputStream;
 import java.io.IOError;
 import java.io.IOException;
@@ -174,7 +171,7 @@ public final class StateCheck implements StatePart, OtherCapture {
         try {
             task.view = views.map(all -> all.acquire(index)).orElse(null);
             if (hasStream && !isCapturing && !holdsSnapshot) {
-                task.snapshot = task.inGroupEncoding(machine::snapshot);
+                task.snapshot = machine.snapshot();
                 holdsSnapshot = true;
             }
             if (effects != null) {
@@ -223,7 +220,7 @@ public final class StateCheck implements StatePart, OtherCapture {
     private final class Task extends OutputStream implements Runnable {
         private final long index;
         private final boolean hasStream;
-        private final boolean isLegacy = !Format.LOSSLESS_JSON.isPartOf(apply.version());
+
         private final MessageDigest digest = sha256();
         private final List<ReplicatedState.Snapshot> ofEffects = new ArrayList<>();
         private Views.@Nullable Shared view;
@@ -254,27 +251,18 @@ public final class StateCheck implements StatePart, OtherCapture {
             }
         }
 
-        /** Older members must get the same digest. */
-        <T, E extends Exception> T inGroupEncoding(Surroundings.Call<T, E> code) throws E {
-            return isLegacy ? LegacyEncoding.callToCompare(code) : code.call();
-        }
-
         private void digest(CheckReply.Builder outcome) throws Throwable {
             if (failure != null) {
                 throw failure;
             }
             OutputStream out = new BufferedOutputStream(this);
-            boolean isCanonical = view != null && view.call(state -> inGroupEncoding(() -> state.writeTo(out)));
+            boolean isCanonical = view != null && view.call(state -> state.writeTo(out));
             if (!isCanonical && snapshot == null) {
                 finish(outcome.setProblem(
                         hasStream ? CheckProblems.WRITING_SNAPSHOT : "its state machine has no StateView.writeTo"));
                 return;
             } else if (!isCanonical && snapshot != null) {
-                ReplicatedState.Snapshot captured = snapshot;
-                var unused = inGroupEncoding(() -> {
-                    captured.writeTo(out);
-                    return true;
-                });
+                snapshot.writeTo(out);
             }
             out.flush();
             for (ReplicatedState.Snapshot part : ofEffects) {

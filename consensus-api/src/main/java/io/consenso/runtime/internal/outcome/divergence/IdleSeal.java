@@ -10,7 +10,6 @@ import io.consenso.runtime.internal.core.loop.EntryFields;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.LogView;
 import java.time.Duration;
 
@@ -71,7 +70,7 @@ public final class IdleSeal extends LoopTask {
 
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
-        if (!entries.mayAppend(kind) || !Format.SEALS.isPartOf(apply.version())) {
+        if (!entries.mayAppend(kind)) {
             lastIndex = -1;
             dueAtNanos = NEVER;
         } else if (lastIndex != tail.lastIndex()) {

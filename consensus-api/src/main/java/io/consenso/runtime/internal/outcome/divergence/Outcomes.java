@@ -23,7 +23,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard.Tolerance;
 import io.consenso.runtime.internal.snapshot.StateTrust;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;
@@ -51,7 +51,7 @@ public final class Outcomes implements StatePart, StateTrust {
     private final Replay replay;
     private final Seals seals;
     private final SealPreview preview;
-    private CallDigest calls = new CallsInOrder(digest);
+    private CallDigest calls = new LegacyCallDigest(digest);
     private @Nullable OutcomeObserver observer;
     private boolean hasSeals;
     private boolean hasBegun;
@@ -219,10 +219,10 @@ public final class Outcomes implements StatePart, StateTrust {
                     raised.application(),
                     known.text());
         }
-        isFirstEntry = !Format.DIGESTS.isPartOf(before);
+        isFirstEntry = LegacyRule.NO_DIGEST.appliesTo(before);
         // A seal must not cover the digest of version 3, in which the order of writes counts.
-        hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);
-        if (hasBegun || (Format.DIGESTS.isPartOf(raised) && (isNewBuild || isFirstEntry))) {
+        hasBegun = !LegacyRule.NO_SEALS.appliesTo(raised) && (isNewBuild || !hasSeals);
+        if (hasBegun || (!LegacyRule.NO_DIGEST.appliesTo(raised) && (isNewBuild || isFirstEntry))) {
             digest.begin();
         }
         useVersion(raised);
@@ -247,7 +247,7 @@ public final class Outcomes implements StatePart, StateTrust {
     }
 
     private void useVersion(Version group) {
-        hasSeals = Format.SEALS.isPartOf(group);
+        hasSeals = !LegacyRule.NO_SEALS.appliesTo(group);
         if (hasSeals) {
             calls = observer == null ? recorder : observer.around(recorder);
         }

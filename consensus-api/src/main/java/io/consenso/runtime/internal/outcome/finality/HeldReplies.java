@@ -4,14 +4,12 @@ package io.consenso.runtime.internal.outcome.finality;
 
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
-import io.consenso.Version;
 import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.core.request.ReplyGate;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.Outcomes;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ClientResults;
 import io.consenso.spi.Host;
 import java.time.Duration;
@@ -19,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -48,7 +45,7 @@ final class HeldReplies implements ReplyGate {
     private final Outcomes outcomes;
     private final OutcomeConfirmations confirmations;
     private final Host.Lane lane;
-    private final Supplier<Version> version;
+
     private final boolean awaitsSeals;
     private final LongSupplier doubtfulRejections;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
@@ -60,7 +57,6 @@ final class HeldReplies implements ReplyGate {
     private long doubtfulTo;
 
     private boolean isTimerArmed;
-    private boolean hasWarned;
 
     /** The deadline of the oldest reply at the last {@link #check}. */
     private volatile long firstDeadlineNanos = Long.MAX_VALUE;
@@ -85,7 +81,7 @@ final class HeldReplies implements ReplyGate {
         this.confirmations = confirmations;
         this.outcomes = outcomes;
         lane = apply.lane();
-        version = apply::version;
+
         awaitsSeals = context.options().replyAfterSeal();
         doubtfulRejections = apply.doubtfulRejections().orElse(() -> 0);
     }
@@ -105,11 +101,7 @@ final class HeldReplies implements ReplyGate {
             seenDoubts = doubtfulRejections.getAsLong();
             doubtfulTo = index;
         }
-        if (awaitsSeals && !Format.SEALS.isPartOf(version.get())) {
-            warnOfVersion();
-            passing.run();
-            return;
-        } else if (!awaitsSeals && held.isEmpty() && isConfirmed(doubtfulTo)) {
+        if (!awaitsSeals && held.isEmpty() && isConfirmed(doubtfulTo)) {
             passing.run();
             return;
         }
@@ -129,16 +121,6 @@ final class HeldReplies implements ReplyGate {
                 passing));
         bytes += size;
         armTimer();
-    }
-
-    private void warnOfVersion() {
-        if (!hasWarned) {
-            hasWarned = true;
-            LOG.warn(
-                    "{}: replyAfterSeal has no effect until the group has version 4 of the library; it has version {}",
-                    context.name(),
-                    version.get().library());
-        }
     }
 
     @Override
@@ -163,9 +145,7 @@ final class HeldReplies implements ReplyGate {
     }
 
     private boolean isConfirmed(long index) {
-        return index <= confirmations.finalTo()
-                || outcomes.holdsWithoutMajority()
-                || !Format.CONFIRMED_OUTCOMES.isPartOf(version.get());
+        return index <= confirmations.finalTo() || outcomes.holdsWithoutMajority();
     }
 
     private boolean isFirstFinal() {

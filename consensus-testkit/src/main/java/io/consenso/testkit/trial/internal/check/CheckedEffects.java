@@ -131,15 +131,6 @@ final class CheckedEffects implements Effects {
         }
     }
 
-    /** Ends a {@code versionRaised} that has thrown. */
-    void failRise() {
-        if (calls.stream()
-                .anyMatch(call -> call instanceof EffectCall.Refused refused
-                        && refused.thrown() instanceof IllegalStateException)) {
-            check.refusedRise();
-        }
-    }
-
     /** Returns what a snapshot must keep of this object. */
     long position() {
         return ((long) steps << Integer.SIZE) | events;

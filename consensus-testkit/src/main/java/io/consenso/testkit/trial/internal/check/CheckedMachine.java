@@ -195,12 +195,7 @@ public final class CheckedMachine<S extends ReplicatedState> {
             Notice rise = new Notice.Rise(to);
             agreement.noticed(applied, rise);
             effects.beginStep();
-            try {
-                machine.versionRaised(to);
-            } catch (RuntimeException e) {
-                effects.failRise();
-                throw e;
-            }
+            machine.versionRaised(to);
             if (!disk.halts(machine)) {
                 effects.endRise(rise);
             }

@@ -53,7 +53,6 @@ public final class EffectsCheck {
     private long lastMillis;
     private long fired;
     private int firedInEntry;
-    private boolean hasRefusedRise;
 
     /** The earliest time of a timer that the last entry has set before its timers had fired. Later ones wait for it. */
     private long overtakingMillis = Long.MAX_VALUE;
@@ -288,15 +287,6 @@ public final class EffectsCheck {
     /** Returns false if the calls of this notice are known already. */
     boolean keepCalls(Notice notice, List<EffectCall> calls) {
         return callsOfNotices.putIfAbsent(notice, calls) == null;
-    }
-
-    void refusedRise() {
-        hasRefusedRise = true;
-    }
-
-    /** Returns whether {@code versionRaised} has thrown after its replica allowed no effects, as older libraries do. */
-    public boolean hasRefusedRise() {
-        return hasRefusedRise;
     }
 
     List<EffectCall> callsOf(Notice notice) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param hasEffects whether they are an {@link EffectSource}
  * @param hasViews whether they are a {@link ViewableState}
  * @param isCloseable whether they are {@link AutoCloseable}
- * @param hasMigrations whether they declare a {@linkplain MigratingState migration}
+ *
  * @param noticesVersions whether they override {@link ReplicatedState#versionRaised} or are a {@link MigratingState}
  */
 public record Machines<S extends ReplicatedState>(
@@ -38,7 +38,7 @@ public record Machines<S extends ReplicatedState>(
         boolean hasEffects,
         boolean hasViews,
         boolean isCloseable,
-        boolean hasMigrations,
+
         boolean noticesVersions) {
 
     /** Creates one state machine to learn the features. */
@@ -57,9 +57,6 @@ public record Machines<S extends ReplicatedState>(
                     sample.feature(EffectSource.class).isPresent(),
                     sample.feature(ViewableState.class).isPresent(),
                     sample.feature(AutoCloseable.class).isPresent(),
-                    sample.feature(MigratingState.class)
-                            .filter(state -> !state.migrationVersions().isEmpty())
-                            .isPresent(),
                     overridesVersionRaised(sample)
                             || sample.feature(MigratingState.class).isPresent());
             Standalone.close(sample);

@@ -21,13 +21,9 @@ import java.util.stream.Stream;
 
 /**
  * Rolls out a new build, and checks that no version rises before all wanted nodes support it. Without two builds of the
- * application, the new one differs only in the versions that it declares.
+ * application, the new one differs only in the version that it declares.
  */
 final class Versions {
-    /** The oldest version of the library that has partitions. */
-    private static final int LIBRARY_MIN = 4;
-
-    private static final int LIBRARY = ReplicaOptions.defaults().libraryVersion();
 
     /** How long the directory may act on a list after the last node has dropped it, because frames are late. */
     private static final int INTERVALS_OF_OLD_LIST = 25;
@@ -40,8 +36,8 @@ final class Versions {
     private final RunContext run;
     private final RandomGenerator random;
     private final List<? extends CheckedPartition<?>> partitions;
-    private final Declared old;
-    private final Declared next;
+    private final int old;
+    private final int next;
     private final RolloutSteps steps;
     private final boolean rollsOut;
     private final boolean awaitsCommands;
@@ -55,22 +51,6 @@ final class Versions {
     private boolean isCalm;
     private boolean awaitsRise;
 
-    private record Declared(int application, int library) {
-        static Declared reachedBy(Replica replica) {
-            var version = replica.status().version();
-            return new Declared(version.application(), version.library());
-        }
-
-        boolean exceeds(Declared other) {
-            return application > other.application || library > other.library;
-        }
-
-        @Override
-        public String toString() {
-            return "application version " + application + " and library version " + library;
-        }
-    }
-
     Versions(
             RunContext run,
             List<? extends CheckedPartition<?>> partitions,
@@ -79,19 +59,11 @@ final class Versions {
         this.run = run;
         this.partitions = partitions;
         random = run.simulation().random("versions");
-        rollsOut = isDrawn || upgrade.isPresent();
-        if (upgrade.isPresent()) {
-            old = new Declared(upgrade.get().old().version(), LIBRARY);
-            next = new Declared(upgrade.get().next().version(), LIBRARY);
-        } else {
-            // The workload and the checks of a state machine with versions may fit only the first one.
-            boolean ofApplication = isDrawn
-                    && random.nextInt(4) > 0
-                    && partitions.stream().noneMatch(each -> each.kind().noticesVersions());
-            boolean ofLibrary = isDrawn && (!ofApplication || random.nextInt(3) == 0);
-            old = new Declared(1, ofLibrary ? LIBRARY_MIN : LIBRARY);
-            next = new Declared(ofApplication ? 2 : 1, LIBRARY);
-        }
+        // The workload and the checks of a state machine with versions may fit only the first one.
+        rollsOut = upgrade.isPresent()
+                || (isDrawn && partitions.stream().noneMatch(each -> each.kind().noticesVersions()));
+        old = upgrade.map(builds -> builds.old().version()).orElse(1);
+        next = upgrade.map(builds -> builds.next().version()).orElse(rollsOut ? 2 : 1);
         // A rollout that waits often ends after the faults, where only the rule keeps the version from rising.
         awaitsCommands = upgrade.isPresent() || random.nextInt(4) == 0;
         steps = upgrade.map(Rollout::steps).orElseGet(() -> new RolloutSteps(run.simulation(), true));
@@ -99,7 +71,7 @@ final class Versions {
 
     void start(List<SimulatedNode> nodes, Duration within) {
         if (rollsOut) {
-            run.operator().note("rolls out " + next + " over " + old);
+            run.operator().note("rolls out version " + next + " over version " + old);
             if (awaitsCommands) {
                 steps.start(nodes, within, this::applied, () -> mayRise);
             } else {
@@ -119,15 +91,12 @@ final class Versions {
         if (rollsOut && (isNew ? runOld.remove(node) : runOld.add(node))) {
             run.operator().note(node + " runs the " + (isNew ? "new" : "old") + " build");
         }
-        Declared declared = isNew && !steps.isHeldBack() ? next : old;
-        if (declared.exceeds(old)) {
+        int declared = isNew && !steps.isHeldBack() ? next : old;
+        if (declared > old) {
             haveRunNext.add(node);
             followLists();
         }
-        return run.shape().options().toBuilder()
-                .version(declared.application())
-                .libraryVersion(declared.library())
-                .build();
+        return run.shape().options().toBuilder().version(declared).build();
     }
 
     boolean runsOld(PeerId node) {
@@ -170,10 +139,14 @@ final class Versions {
         return run.cluster().nodes().flatMap(node -> node.groups().values().stream());
     }
 
+    private static int reachedBy(Replica replica) {
+        return replica.status().version().application();
+    }
+
     private void requireSupported(Replica replica) {
-        Declared reached = Declared.reachedBy(replica);
-        if (!mayRise && reached.exceeds(old)) {
-            throw new AssertionError(replica.group() + " has risen to " + reached + ", but "
+        int reached = reachedBy(replica);
+        if (!mayRise && reached > old) {
+            throw new AssertionError(replica.group() + " has risen to version " + reached + ", but "
                     + run.lists().newest() + " are wanted, and only " + haveRunNext + " have supported that");
         }
     }
@@ -190,7 +163,7 @@ final class Versions {
     }
 
     private boolean hasAnyRisen() {
-        return replicas().anyMatch(replica -> Declared.reachedBy(replica).exceeds(old));
+        return replicas().anyMatch(replica -> reachedBy(replica) > old);
     }
 
     /** Returns whether the first copy has just risen, after the faults have ended. */
@@ -230,7 +203,7 @@ final class Versions {
                 recovery.within(
                         Recovery.INTERVALS_TO_REST,
                         () -> IntStream.range(0, partitions.size()).allMatch(this::hasRisen)),
-                "not all partitions reach " + next);
+                "not all partitions reach version " + next);
         awaitsRise = false;
         recovery.servesExcept("after the rollout", Set.of());
         if (awaitsCommands) {
@@ -240,10 +213,10 @@ final class Versions {
     }
 
     private boolean hasRisen(int partition) {
-        return partitions.get(partition).version() >= next.application()
+        return partitions.get(partition).version() >= next
                 && run.cluster()
                         .replicasOf(run.cluster().group(partition, partitions.size()))
-                        .anyMatch(replica -> !next.exceeds(Declared.reachedBy(replica)));
+                        .anyMatch(replica -> reachedBy(replica) >= next);
     }
 
     Map<String, Long> effects() {

@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 final class DigestChecks<S extends ReplicatedState> {
     private static final int ATTEMPTS_MAX = 3;
     private static final int RUNS_PER_CHECK = 8;
-    private static final int LIBRARY_VERSION_MIN = 3;
+
     private static final int REPLICAS_MIN = 3;
     private static final int QUICK_COMMANDS = 6;
 
@@ -53,8 +53,7 @@ final class DigestChecks<S extends ReplicatedState> {
     }
 
     void run() {
-        if (nodes.library().expected() < LIBRARY_VERSION_MIN
-                || cluster.peersWithData().size() < REPLICAS_MIN) {
+        if (cluster.peersWithData().size() < REPLICAS_MIN) {
             return;
         }
         int drawn = random.nextInt(RUNS_PER_CHECK);

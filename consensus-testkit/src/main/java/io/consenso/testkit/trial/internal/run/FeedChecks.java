@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 /** The readers of a group whose commands have effects, and the checks of feed and timers at the end of a run. */
 final class FeedChecks {
     private static final int LOCAL_SUBSCRIBERS = 2;
-    private static final int CONSUMERS_FROM_LIBRARY = 4;
+
     private static final Duration AWAITED_LEASE_MAX = Duration.ofSeconds(10);
 
     private final Nodes nodes;
@@ -55,14 +55,7 @@ final class FeedChecks {
                         random -> remote.contact(cluster.name()))));
         subscribers.forEach(Subscriber::start);
         consumer = new NamedConsumer(nodes.simulation(), nodes.application(), nodes.verdict(), feed, cluster);
-        if (hasConsumer()) {
-            consumer.start();
-        }
-    }
-
-    /** In a group that stays at an older version, the consumer would wait for ever, and its advice would never end. */
-    private boolean hasConsumer() {
-        return nodes.library().expected() >= CONSUMERS_FROM_LIBRARY;
+        consumer.start();
     }
 
     private Subscriber.Contact member(RandomGenerator random) {
@@ -88,11 +81,10 @@ final class FeedChecks {
             group.require(hasCaughtUp, "feed: " + subscriber + " does not catch up");
             subscriber.stop();
         }
-        if (hasConsumer()) {
-            boolean hasCaughtUp = nodes.verdict()
-                    .passUntil(consumer::hasCaughtUp, group.timeToCatchUp().plus(RecoveryChecks.LATE_FRAMES));
-            group.require(hasCaughtUp, "feed: " + consumer + " does not catch up");
-        }
+        group.require(
+                nodes.verdict()
+                        .passUntil(consumer::hasCaughtUp, group.timeToCatchUp().plus(RecoveryChecks.LATE_FRAMES)),
+                "feed: " + consumer + " does not catch up");
         consumer.stop();
     }
 }

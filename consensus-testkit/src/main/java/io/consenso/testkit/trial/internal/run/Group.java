@@ -115,8 +115,8 @@ final class Group<S extends ReplicatedState> {
         cluster = newCluster
                 .of(plan.engine().create(environment.limits()), this::newMachine)
                 .options(peer -> load.bounded(
-                        nodes.library()
-                                .of(peer, environment.options(setup(peer)).toBuilder())
+                        environment.options(setup(peer)).toBuilder()
+                                .compressSnapshots(nodes.compressesSnapshots())
                                 .version(version(peer))
                                 .build(),
                         peer.equals(cluster().peers().get(0))))

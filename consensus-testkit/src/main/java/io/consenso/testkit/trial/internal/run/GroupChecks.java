@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.history.History;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -215,8 +216,9 @@ final class GroupChecks<S extends ReplicatedState> {
         return cause instanceof ConsensusException.Rejected;
     }
 
-    /** Every replica reaches this version of the library. */
-    void reachesLibraryVersion(int expected) {
+    /** Every replica reaches the newest version of the library. */
+    void reachesNewestLibraryVersion() {
+        int expected = ReplicaOptions.defaults().libraryVersion();
         require(
                 verdict.poll(
                         () -> cluster.peersWithData().stream()

@@ -4,7 +4,6 @@ package io.consenso.testkit.trial.internal.run;
 
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trial.internal.environment.Application;
-import io.consenso.testkit.trial.internal.environment.LibraryVersions;
 import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
 import io.consenso.testkit.trial.internal.load.RemoteClient;
@@ -23,6 +22,6 @@ record Nodes(
         boolean mayFailWrites,
         Verdict verdict,
         Application application,
-        LibraryVersions library,
+        boolean compressesSnapshots,
         Optional<Rollout> rollout,
         Optional<RemoteClient> remote) {}

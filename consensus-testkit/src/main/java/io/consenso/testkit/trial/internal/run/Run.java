@@ -23,7 +23,6 @@ import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.internal.check.Traffic;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
-import io.consenso.testkit.trial.internal.environment.LibraryVersions;
 import io.consenso.testkit.trial.internal.environment.Machines;
 import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
@@ -145,9 +144,16 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
                 options.kinds().contains(FaultKind.FAILED_WRITE),
                 verdict,
                 new Application(simulation, verdict::found),
-                new LibraryVersions(simulation, environment, plan.upgrade().isPresent() && machines.hasMigrations()),
+                drawsCompression(),
                 plan.upgrade().map(builds -> new Rollout(simulation, builds.old(), builds.next(), machines)),
                 hasRemote ? Optional.of(new RemoteClient(simulation, environment.options())) : Optional.empty());
+    }
+
+    /** Compression would remove the padding of a large state or of long replies, so such runs get none. */
+    private boolean drawsCompression() {
+        return simulation.random("compression").nextInt(6) == 0
+                && environment.state().bytes() == 0
+                && !environment.hasLongReplies();
     }
 
     /** Executes the run. Throws {@link FailedRun} if a check fails. */
@@ -155,19 +161,11 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         try {
             return live();
         } catch (RuntimeException | AssertionError e) {
-            if (needsNewerLibrary()) {
-                return report();
-            }
+
             Throwable cause = verdict.finding().isPresent() ? verdict.finding().get() : e;
             simulation.trace().failure(String.valueOf(cause.getMessage()));
             throw new FailedRun(schedule, withHints(cause));
         }
-    }
-
-    /** The run has drawn an older library, which an application with effects in {@code versionRaised} cannot use. */
-    private boolean needsNewerLibrary() {
-        return nodes.library().startsOlder()
-                && groups.stream().anyMatch(group -> group.group().effects().hasRefusedRise());
     }
 
     /** Adds the mistakes with files that may have caused a failure. */
@@ -208,7 +206,6 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
                 && environment.replicas() >= 3
                 && !grows
                 && autopilot.isEmpty()
-                && !nodes.library().startsOlder()
                 && plan.engine().create(environment.limits()).writeQuorum(Membership.of(cluster.peers())) > 1;
     }
 
@@ -237,7 +234,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         recovery.servesThoughADiskHangs();
         nodes.rollout().ifPresent(recovery::servesAfterTheUpgrade);
         groups.forEach(GroupChecks::servesRemotely);
-        groups.forEach(group -> group.reachesLibraryVersion(nodes.library().expected()));
+        groups.forEach(GroupChecks::reachesNewestLibraryVersion);
         clientsStop();
         groups.forEach(GroupChecks::converges);
         groups.forEach(GroupChecks::requireLittleLogging);
@@ -286,7 +283,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
             faults.loseDisksAtAnyTime();
         }
         groups.forEach(group -> group.group().suffers(faults));
-        nodes.library().start(clusters, plan.faultyFor());
+
         nodes.rollout()
                 .ifPresent(rollout ->
                         rollout.start(clusters, plan.faultyFor(), first.group().agreement()::size));
@@ -376,7 +373,6 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
                         .sum()
                 + (changesMembers ? 0 : faults().replacements())
                 + autopilot.map(AutopilotChecks::causesOfElections).orElse(0L)
-                + nodes.library().upgrades()
                 + nodes.rollout().map(rollout -> rollout.steps().restarts()).orElse(0L)
                 + nodes.application().timesOutOfThreads()
                 + faults().injected().values().stream()
@@ -462,9 +458,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         if (nodes.rollout().isPresent() && hasRecovered) {
             effects.put(OLD_BUILD_ACCEPTS, first.group().hasOldAccepted() ? 1L : 0L);
         }
-        if (needsNewerLibrary()) {
-            effects.put("runs that end because versionRaised needs a newer library", 1L);
-        }
+
         autopilot.ifPresent(checks -> effects.putAll(checks.effects()));
         for (Work what : Work.values()) {
             long times = cluster.nodes().stream()
@@ -486,7 +480,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         effects.put("runs that an early loss has stopped", isStopped ? 1L : 0L);
         effects.put("further groups", groups.size() - 1L);
         effects.put("runs with slow clocks", environment.slowdown(groups.size()) > 1 ? 1L : 0L);
-        effects.put("upgraded libraries", nodes.library().upgrades());
+
         effects.put(
                 "faults of the remote client",
                 nodes.remote().map(RemoteClient::faults).orElse(0L));

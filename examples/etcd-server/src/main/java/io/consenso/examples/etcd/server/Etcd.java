@@ -12,7 +12,6 @@ import io.consenso.examples.etcd.store.Reads;
 import io.consenso.examples.etcd.store.Requests;
 import io.consenso.runtime.Replica;
 import io.consenso.storage.rocksdb.state.TableView;
-import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.TxnRequest;
@@ -25,7 +24,6 @@ import java.util.function.LongConsumer;
  * futures. A header has only the revision. Thread-safe.
  */
 public final class Etcd {
-    private static final int VERSION_OF_LEASE_TIMERS = 4;
 
     private final Replica replica;
     private final TypedGroup<Message, Bytes, Message, Bytes> group;
@@ -52,10 +50,6 @@ public final class Etcd {
             return read(range.getSerializable(), responseBytes, reads -> reads.range(range));
         } else if (request instanceof TxnRequest txn && Requests.onlyReads(txn)) {
             return read(Requests.isSerializable(txn), responseBytes, reads -> reads.transaction(txn));
-        } else if (request instanceof LeaseGrantRequest
-                && replica.status().version().library() < VERSION_OF_LEASE_TIMERS) {
-            // A new group reaches that version once its leader has heard from every member. Clients repeat this error.
-            return CompletableFuture.failedFuture(new ConsensusException.NotSupported("the group has no lease timers"));
         }
         return group.propose(request);
     }

@@ -60,11 +60,7 @@ public record ReplicatedService(Replica replica, Coordination coordination) impl
                     .voters(member.peers())
                     .engine(engine(protocol, context.timing()))
                     .stateMachine(state)
-                    // The seals of later versions would distract from the algorithm.
-                    .options(ReplicaOptions.builder()
-                            .libraryVersion(3)
-                            .snapshotOnClose(false)
-                            .build())
+                    .options(ReplicaOptions.builder().snapshotOnClose(false).build())
                     .start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -213,19 +213,8 @@ class AdmissionTest extends ClusterTest<StateMachine> {
     }
 
     @Test
-    void belowItsVersionOfTheLibraryTheCommandOfAClientIsLoggedAndRejected() {
-        options.libraryVersion(3);
-        PeerId leader = start(3, 1);
-        assertRefused(submit(leader, "bad"));
-        assertThat(isLogged(leader, "bad")).isFalse();
-        assertRefused(submit(REMOTE, "bad"));
-        assertThat(isLogged(leader, "bad")).isTrue();
-    }
-
-    /** No seal halts the new build here. It only advises to stop it and to go back. */
-    @Test
     void aBuildThatCannotDecodeItsLogLeavesNoSnapshotWhenItIsStopped() {
-        options.libraryVersion(3);
+
         PeerId only = start(1, 1);
         await(submit(only, "good"));
         cluster.crash(only);

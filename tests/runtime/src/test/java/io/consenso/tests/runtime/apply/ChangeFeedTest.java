@@ -228,15 +228,4 @@ class ChangeFeedTest extends NotesTest {
                         .isInstanceOf(ConsensusException.Halted.class)
                         .hasMessageContaining("expected by the test"));
     }
-
-    @Test
-    void aPositionOfAGroupWithoutAnIdCanBeStored() {
-        options.libraryVersion(2);
-        PeerId leader = start(3, 1);
-        note(leader, 0, 3);
-        String stored =
-                subscribe(REMOTE, EventPosition.FIRST, 1).events.get(0).next().toString();
-
-        assertThat(subscribe(REMOTE, EventPosition.parse(stored), 5).texts()).isEqualTo(numbers(1, 3));
-    }
 }

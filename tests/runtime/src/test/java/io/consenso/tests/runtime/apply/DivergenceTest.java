@@ -3,9 +3,7 @@
 package io.consenso.tests.runtime.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.ConsensusException;
 import io.consenso.Divergence;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
@@ -159,17 +157,6 @@ class DivergenceTest extends NotesTest {
         assertThat(replica(leader).divergences())
                 .singleElement()
                 .matches(found -> found.replica().equals(odd) && found.isOfState());
-    }
-
-    @Test
-    void aGroupBelowVersionThreeSendsNoDigestAndRefusesACheck() {
-        options.libraryVersion(2);
-        PeerId leader = startListening(3);
-        corrupt(others(leader).get(0), leader);
-        assertThat(told).isEmpty();
-        assertThatThrownBy(this::check)
-                .isInstanceOf(ConsensusException.ChangeRefused.class)
-                .hasMessageContaining("version 3");
     }
 
     @Test

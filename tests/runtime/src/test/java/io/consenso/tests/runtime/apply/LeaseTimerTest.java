@@ -5,7 +5,6 @@ package io.consenso.tests.runtime.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.runtime.Backup;
@@ -296,15 +295,6 @@ class LeaseTimerTest extends NotesTest {
         return EntryCodec.leaseStampBytes(log.entries(log.lastIndex(), Long.MAX_VALUE, Long.MAX_VALUE)
                 .get(0)
                 .payload());
-    }
-
-    @Test
-    void aGroupBelowVersionFourRejectsIt() {
-        options.libraryVersion(3);
-        PeerId leader = start(1, 1);
-        assertThatThrownBy(() -> execute(leader, "lease 1 a note a"))
-                .isInstanceOf(ConsensusException.Rejected.class)
-                .hasMessageContaining("needs version 4 of the library");
     }
 
     @Test

@@ -482,20 +482,6 @@ class NamedConsumerTest extends NotesTest {
         assertThat(lag(leader)).isZero();
     }
 
-    @Test
-    void aConsumerWaitsForVersion4() {
-        options.libraryVersion(3);
-        PeerId leader = startConsuming(1);
-        note(leader, 0, 3);
-        run(300);
-        assertThat(handled).isEmpty();
-        assertThat(advice(leader)).contains("outbox waits for version 4");
-        cluster.options(options.libraryVersion(4).build());
-        restartAll();
-        consumeEverywhere();
-        assertThat(texts()).isEqualTo(numbers(0, 3));
-    }
-
     @Tag("long")
     @Test
     void aConsumerWaitsWhileTheGroupHasTooMany() {

@@ -257,25 +257,6 @@ class WrongClockTest extends NotesTest {
     }
 
     @Test
-    void aMemberWithAnOlderBuildIsNotAskedAndTheGroupServes() {
-        prepare(3, 1);
-        PeerId old = cluster.peer(3);
-        cluster.options(peer -> options.libraryVersion(peer.equals(old) ? 3 : 4).build());
-        List<PeerId> receivers = recordReceiversOfClockFrames();
-        cluster.start();
-        PeerId leader = cluster.peer(1);
-        lead(leader);
-        execute(old, IN_A_WEEK);
-        step(leader, MONTH);
-        assertTimeIsRight(old);
-
-        step(leader, MONTH.negated());
-        cluster.crash(cluster.peer(2));
-        assertTimeIsRight(old);
-        assertThat(receivers).isNotEmpty().doesNotContain(old);
-    }
-
-    @Test
     void theAdviceShowsALogTimeThatIsAhead() {
         PeerId leader = start(3, 1);
         cluster.peers().forEach(peer -> step(peer, MONTH));

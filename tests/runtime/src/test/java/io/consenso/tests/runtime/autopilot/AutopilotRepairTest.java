@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.Standing.Phase;
 import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
 import io.consenso.runtime.Node;
@@ -337,43 +336,5 @@ class AutopilotRepairTest extends PilotedTest {
         boot(2);
         assertUnchanged(n(2));
         assertThat(advice(2)).contains("n1 has lost its data", "disks back", "consenso recover");
-    }
-
-    @Test
-    @Tag("long")
-    void aGroupWithoutAnIdDoesNotAddAProcessOfAnEarlierGroup() {
-        for (boolean hasNewerMembers : new boolean[] {false, true}) {
-            formed(5, 1, 2, 3);
-            proposeMany(leader(), hasNewerMembers ? 50 : 0, "old");
-            want(1, 2, 3, 4);
-            boot(4);
-            awaitVoters(1, 2, 3, 4);
-            cluster.peers().forEach(cluster::crash);
-
-            // The group gets its id only when all members support that.
-            want(1, 2, 3);
-            ReplicaOptions newest = options.build();
-            ReplicaOptions old = newest.toBuilder().libraryVersion(2).build();
-            cluster.options(peer -> peer.equals(n(3)) ? old : newest);
-            wipe(1, 2, 3);
-            runUntil(() -> phase(1) == Phase.MEMBER && phase(2) == Phase.MEMBER);
-            cluster.crash(n(3));
-            cluster.options(newest);
-            proposeMany(leader(), hasNewerMembers ? 0 : 50, "new");
-            want(1, 2, 3, 5);
-            boot(5);
-            runUntil(() -> cluster.status(n(1)).membership().isVoter(n(5)));
-            run(1_000);
-            assertThat(replica(n(1)).identity().orElseThrow().groupId()).isZero();
-
-            want(1, 2, 3, 4, 5);
-            boot(4);
-            assertUnchanged(n(1));
-            assertThat(advice(1)).contains("n4 has the data of another group");
-            wipe(4);
-            boot(3);
-            awaitVoters(1, 2, 3, 4, 5);
-            assertAllAgree();
-        }
     }
 }

@@ -116,11 +116,11 @@ class GroupLogTest extends PilotedTest {
 
     @Test
     void aVersionDoesNotSeemToBeginAtASnapshot() {
-        options.libraryVersion(5).version(2);
+        options.version(2);
         formed(3, 1, 2, 3);
         run(5_000);
         assertThat(versionLines())
-                .anyMatch(line -> line.matches(".*the group has version 5 of the library from entry \\d+ on"))
+                .anyMatch(line -> line.matches(".*the group has version 6 of the library from entry \\d+ on"))
                 .anyMatch(line -> line.matches(".*the group has version 2 of the application from entry \\d+ on"));
 
         long index = cluster.await(cluster.checkpoint(n(1)), SOON).index();
@@ -130,7 +130,7 @@ class GroupLogTest extends PilotedTest {
         String snapshot = "INFO default/n1: the snapshot at " + index;
         assertThat(versionLines())
                 .containsExactly(
-                        snapshot + " has version 5 of the library", snapshot + " has version 2 of the application");
+                        snapshot + " has version 6 of the library", snapshot + " has version 2 of the application");
     }
 
     private List<String> versionLines() {

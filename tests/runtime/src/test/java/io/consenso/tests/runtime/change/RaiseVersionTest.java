@@ -11,7 +11,6 @@ import io.consenso.Version;
 import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.tests.runtime.change.Account.Build;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,23 +22,22 @@ class RaiseVersionTest extends BuildsTest {
         return cluster.await(node(at).call(() -> replica(at).admin().raiseVersion()), SOON);
     }
 
-    private void assertVersion(int library, int application) {
+    private void assertVersion(int application) {
         run(3_000);
         assertThat(cluster.peersWithData())
                 .extracting(peer -> cluster.status(peer).version())
-                .containsOnly(new Version(library, application));
+                .containsOnly(new Version(LIBRARY, application));
     }
 
     @Test
-    void bothVersionsWaitSoThatTheFormerBuildStillStarts() {
-        options.libraryVersion(4);
+    void theVersionWaitsSoThatTheFormerBuildStillStarts() {
         begin(3);
-        options.libraryVersion(LIBRARY).autoRaiseVersion(false);
+        options.autoRaiseVersion(false);
         cluster.peers().forEach(peer -> upgrade(peer, Build.FIRST, 2));
         add(cluster.peer(1), 100);
-        assertVersion(4, 1);
+        assertVersion(1);
 
-        options.libraryVersion(4).autoRaiseVersion(true);
+        options.autoRaiseVersion(true);
         cluster.peers().forEach(peer -> upgrade(peer, Build.FIRST, 1));
         assertAllServe(101);
     }
@@ -47,28 +45,26 @@ class RaiseVersionTest extends BuildsTest {
     @Test
     @Tag("slow")
     void oneFollowerHoldsASleepingGroupUntilTheCall() {
-        for (int library : List.of(3, LIBRARY)) {
-            options.libraryVersion(library);
-            beginWithWitness();
-            options.autoRaiseVersion(false);
-            upgrade(cluster.peer(1), Build.FIRST, 2);
-            options.autoRaiseVersion(true);
-            upgrade(cluster.peer(2), Build.FIRST, 2);
-            lead(cluster.peer(2));
-            run(600_000);
-            assertVersion(library, 1);
 
-            assertThat(raise(cluster.peer(1))).isEqualTo(new Version(library, 2));
-            assertVersion(library, 2);
-            assertThat(raise(cluster.peer(2))).isEqualTo(new Version(library, 2));
-        }
+        beginWithWitness();
+        options.autoRaiseVersion(false);
+        upgrade(cluster.peer(1), Build.FIRST, 2);
+        options.autoRaiseVersion(true);
+        upgrade(cluster.peer(2), Build.FIRST, 2);
+        lead(cluster.peer(2));
+        run(600_000);
+        assertVersion(1);
+
+        assertThat(raise(cluster.peer(1))).isEqualTo(new Version(LIBRARY, 2));
+        assertVersion(2);
+        assertThat(raise(cluster.peer(2))).isEqualTo(new Version(LIBRARY, 2));
     }
 
     @Test
     void aRefusalNamesTheMembersAndHasNoLaterEffect() {
         options.autoRaiseVersion(false);
         begin(3);
-        assertVersion(LIBRARY, 1);
+        assertVersion(1);
         others(cluster.peer(1)).forEach(peer -> upgrade(peer, Build.FIRST, 2));
         lead(cluster.peer(1));
         run(500);
@@ -82,7 +78,7 @@ class RaiseVersionTest extends BuildsTest {
 
         simulation.network().heal();
         upgrade(cluster.peer(1), Build.FIRST, 2);
-        assertVersion(LIBRARY, 1);
+        assertVersion(1);
     }
 
     @Test
@@ -100,7 +96,7 @@ class RaiseVersionTest extends BuildsTest {
 
         assertThatThrownBy(() -> cluster.await(node(REMOTE).call(admin::raiseVersion), SOON))
                 .hasMessageContaining("certificate of an administrator");
-        assertVersion(LIBRARY, 1);
+        assertVersion(1);
     }
 
     @Test
@@ -139,6 +135,6 @@ class RaiseVersionTest extends BuildsTest {
         cluster.replaceDisk(old);
         run(10_000);
         assertAllServe(101);
-        assertVersion(LIBRARY, 2);
+        assertVersion(2);
     }
 }

@@ -237,23 +237,4 @@ class RemedyTest extends BuildsTest {
         run(10_000);
         assertThat(cluster.halted()).hasSize(3);
     }
-
-    @Test
-    void theOrderOfWritesDoesNotCountInEntriesFromBeforeTheSeals() {
-        options.libraryVersion(3);
-        add(begin(3), 100);
-        options.libraryVersion(4);
-        restart(cluster.peers(), Build.FIRST, 1);
-        run(3_000);
-        add(cluster.peer(1), 100);
-        for (PeerId peer : cluster.peers()) {
-            run(1_000);
-            upgrade(peer, Build.SWAPS_WRITES, 1);
-        }
-        assertAllServe(201);
-
-        restart(cluster.peers(), Build.ADDS_36, 1);
-        run(10_000);
-        assertThat(cluster.halted()).hasSize(3);
-    }
 }

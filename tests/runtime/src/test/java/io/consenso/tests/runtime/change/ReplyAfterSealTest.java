@@ -460,18 +460,6 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         assertThat(simulation.network().sent()).isEqualTo(sent);
     }
 
-    @Test
-    void belowVersionFourRepliesGoAtOnceWithOneWarning() {
-        options.libraryVersion(3);
-        try (Warnings warnings = new Warnings()) {
-            PeerId leader = begin(3, 1);
-            propose(leader, "a");
-
-            assertThat(propose(leader, "b")).isEqualTo(2);
-            assertThat(warnings.take()).singleElement().asString().contains("replyAfterSeal has no effect");
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"1, false, false", "1, true, false", "2, false, false", "2, true, false", "1, false, true"})
     void aNewBuildGivesNoReplyThatTheRollbackUndoes(int upgraded, boolean isRemote, boolean hasWitness) {
@@ -524,23 +512,20 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         assertThat(Duration.ofNanos(simulation.now() - start)).isLessThan(Duration.ofMillis(25));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void aReplyWaitsForSlowFollowersFromVersionFiveOn(int library) {
-        options.libraryVersion(library);
+    @Test
+    void aReplyWaitsForSlowFollowers() {
         PeerId leader = begin(3, 1);
         onApply = (peer, command) -> node(peer).takes(Duration.ofMillis(peer.equals(leader) ? 0 : 300));
         CompletableFuture<Bytes> reply = send(leader, "a");
         run(200);
 
-        assertThat(reply.isDone()).isEqualTo(library == 4);
+        assertThat(reply.isDone()).isFalse();
         assertThat(cluster.await(reply, SOON).toLong()).isEqualTo(1);
     }
 
     @ParameterizedTest
-    @CsvSource({"4, false", "5, false", "5, true"})
-    void aPlainMachineWhoseRepliesNameTheReplicaKeepsReplying(int library, boolean hasWitness) {
-        options.libraryVersion(library);
+    @ValueSource(booleans = {false, true})
+    void aPlainMachineWhoseRepliesNameTheReplicaKeepsReplying(boolean hasWitness) {
         PeerId leader = beginThree(hasWitness);
 
         assertThat(cluster.await(send(leader, "who"), SOON).toUtf8()).isEqualTo(leader.value());
@@ -550,9 +535,8 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, false", "5, false", "5, true"})
-    void theOldBuildKeepsReplyingAgainstFaultyNewOnes(int library, boolean hasWitness) {
-        options.libraryVersion(library);
+    @ValueSource(booleans = {false, true})
+    void theOldBuildKeepsReplyingAgainstFaultyNewOnes(boolean hasWitness) {
         List<PeerId> faulty = rollOutFaultyBuild(hasWitness ? 1 : 2, hasWitness);
         PeerId old = cluster.peer(faulty.size() + 1);
         handOverTo(old);
@@ -609,12 +593,11 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         assertQuickReply(left);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFollowerWithAnOlderLibraryOrWithoutTheOptionDelaysNoReply(boolean isOlder) {
-        options.libraryVersion(isOlder ? 4 : 5).replyAfterSeal(isOlder);
+    @Test
+    void aFollowerWithoutTheOptionDelaysNoReply() {
+        options.replyAfterSeal(false);
         PeerId changed = others(begin(3, 1)).get(0);
-        cluster.options(options.libraryVersion(5).replyAfterSeal(true).build());
+        cluster.options(options.replyAfterSeal(true).build());
         restart(List.of(changed));
         run(3_000);
         handOverTo(changed);

@@ -215,10 +215,8 @@ class SealTest extends BuildsTest {
         assertAllServe(37);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void onlyTheIdleEndOfTheLogCostsAnEntry(int libraryVersion) {
-        options.libraryVersion(libraryVersion);
+    @Test
+    void onlyTheIdleEndOfTheLogCostsAnEntry() {
         PeerId leader = begin(3);
         long before = cluster.status(leader).commitIndex();
         for (int i = 0; i < 20; i++) {
@@ -226,6 +224,6 @@ class SealTest extends BuildsTest {
         }
         run(5_000);
 
-        assertThat(cluster.status(leader).commitIndex() - before).isEqualTo(libraryVersion == 3 ? 20 : 21);
+        assertThat(cluster.status(leader).commitIndex() - before).isEqualTo(21);
     }
 }

@@ -153,11 +153,10 @@ class SupportedVersionsTest extends ClusterTest<SupportedVersionsTest.Counter> {
 
     @Test
     void mixedFoundersStartAtTheLowestVersionWithoutADelay() {
-        for (int library : List.of(1, 4)) {
-            prepare(3, library);
-            cluster.options(peer -> options.libraryVersion(library)
-                    .version(peer.equals(cluster.peer(3)) ? 1 : 2)
-                    .build());
+        for (int seed : List.of(1, 4)) {
+            prepare(3, seed);
+            cluster.options(peer ->
+                    options.version(peer.equals(cluster.peer(3)) ? 1 : 2).build());
             cluster.start().awaitLeader(SOON);
             run(1_000);
             assertThat(cluster.peers()).allMatch(this::isReady);

@@ -220,30 +220,6 @@ class DiskEffectsTest extends RemindersTest {
     }
 
     @Test
-    void aGroupMovesBothToTheDiskWhenItReachesTheVersion() {
-        options.libraryVersion(3);
-        PeerId only = start(1);
-        execute(only, "many 0 20 100");
-        execute(only, "plan t 3 60000 0");
-        execute(only, planLarge("a"));
-        assertThatThrownBy(() -> execute(only, planLarge("b"))).hasMessageContaining("too many timers");
-        checkpoint(only);
-
-        options.libraryVersion(4);
-        restartAll();
-        execute(only, planLarge("b"));
-        emit(only, 20, 200);
-        checkpoint(only);
-        restartAll();
-        run(60_000);
-
-        assertThat(metric(only, Metric.TIMERS)).isEqualTo(34);
-        assertThat(subscribe(only, EventPosition.FIRST).texts)
-                .isEqualTo(Stream.concat(numbers(0, 200).stream(), numbers(0, 3).stream())
-                        .toList());
-    }
-
-    @Test
     void bothStayInTheHeapWhileSnapshotsAreStreams() {
         machines = peer -> new Reminders.OnDisk(2);
         PeerId only = start(1);

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
 import io.consenso.PeerId;
-import io.consenso.Version;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,29 +106,6 @@ class DiskTimersCrossingTest extends RemindersTest {
         cluster.restart(away);
 
         assertAllFire();
-    }
-
-    @Test
-    void aSnapshotOfAnyEntryAroundTheMoveContinuesAlike() {
-        for (int after = -1; after <= 1; after++) {
-            options.libraryVersion(3);
-            PeerId leader = start(3);
-            PeerId late = others(leader).get(0);
-            change(leader, 5);
-            checkpoint(late);
-            cluster.options(options.libraryVersion(4).build());
-            cluster.peers().forEach(this::restart);
-            runUntil(() -> cluster.status(late).version().equals(new Version(4, 1)));
-            if (after > 0) {
-                execute(late, "change 0");
-            }
-            if (after >= 0) {
-                checkpoint(late);
-            }
-            change(late, 3);
-            restart(late);
-            assertAllFire();
-        }
     }
 
     @Test

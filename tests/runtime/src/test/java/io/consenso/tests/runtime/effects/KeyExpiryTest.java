@@ -4,7 +4,6 @@ package io.consenso.tests.runtime.effects;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.CommandContext;
@@ -147,45 +146,6 @@ class KeyExpiryTest extends ExpiryGroupTest {
 
         assertKeys("<key-old>");
         assertThat(execute(leader, "<key-old>")).isEqualTo(first);
-    }
-
-    @Test
-    void theKeysOfLibraryVersion5KeepTheirOutcomesAndExpireInTheirOrder() {
-        options.libraryVersion(5).version(1);
-        String old = execute(start(3), "<key-old>");
-        options.version(2);
-        PeerId leader = upgrade();
-        sendKeys(leader, "key-", 2_500);
-        run(8 * MINUTE);
-        String late = execute(leader, "<key-late>");
-        run(3 * MINUTE);
-        assertThat(keys(leader)).hasSize(2_502);
-        assertThatThrownBy(() -> erase(leader))
-                .hasMessageContaining("keeps expired idempotency keys")
-                .hasMessageContaining("version 6 of the library");
-
-        options.libraryVersion(6);
-        PeerId next = upgrade();
-        run(2_000);
-
-        assertKeys("<key-old>", "<key-late>");
-        assertThat(execute(next, "<key-late>")).isEqualTo(late);
-        assertThat(check().stream().map(digest -> digest.value()).distinct()).hasSize(1);
-        run(10 * MINUTE);
-        assertKeys("<key-old>");
-        assertThat(execute(next, "<key-old>")).isEqualTo(old);
-        erase(next);
-    }
-
-    @Test
-    void anErasureWorksAtLibraryVersion5WhileNoKeyHasExpired() {
-        options.libraryVersion(5);
-        PeerId leader = start(3);
-        sendKeys(leader, "key-", 2_500);
-
-        erase(leader);
-
-        assertThat(keys(leader)).hasSize(2_500);
     }
 
     @Test

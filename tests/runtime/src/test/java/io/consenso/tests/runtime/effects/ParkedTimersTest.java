@@ -80,17 +80,6 @@ class ParkedTimersTest extends RemindersTest {
     }
 
     @Test
-    void timersFromASnapshotWithoutAManifestAreKept() {
-        options.libraryVersion(4);
-        PeerId peer = start(3);
-        execute(peer, "plan a 300 20000 0");
-        run(1_000);
-        options.libraryVersion(5);
-        deploy(any -> new Reminders.OnDisk(1, FAULTY));
-        correctAndReplaceADisk(peer, 300, any -> new Reminders.OnDisk(1, CORRECT));
-    }
-
-    @Test
     void aTimerThatMeetsAnUndecodableRowIsKept() {
         machines = any -> new RowReader(Table.of("rows", Codec.LONG, FAULTY));
         PeerId peer = start(3);

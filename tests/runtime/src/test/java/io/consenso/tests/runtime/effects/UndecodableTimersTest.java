@@ -104,19 +104,4 @@ class UndecodableTimersTest extends RemindersTest {
         deployWithout("emit 0");
         assertThat(subscribe(peer, EventPosition.FIRST).texts).containsExactly("1");
     }
-
-    @Test
-    void withoutAManifestOrParkingOnlyAHigherVersionIsRefused() {
-        options.libraryVersion(4);
-        machines = any -> new Reminders.OnDisk(1);
-        PeerId peer = start(1);
-        execute(peer, "plan a 2 30000 0");
-        checkpoint(peer);
-        cluster.options(options.version(2).build());
-        deployWithout("emit 0");
-        assertAllRefuse();
-        cluster.options(options.version(1).build());
-        deployWithout("emit 0");
-        assertThat(timers(peer, "")).hasSize(2);
-    }
 }

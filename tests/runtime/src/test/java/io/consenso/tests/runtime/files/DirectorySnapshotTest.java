@@ -8,11 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.Replica;
-import io.consenso.runtime.proto.SnapshotHeader;
-import io.consenso.spi.SnapshotStore;
 import io.consenso.testkit.simulation.ForwardingStorage;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -457,23 +454,5 @@ class DirectorySnapshotTest extends DirectoryTest {
         restart(last);
         assertIntact();
         assertThat(hooks(last).calls).containsExactly("open", "version 2", "close", "open");
-    }
-
-    @Test
-    void anOlderBuildSeesAVersionThatItRefusesButTheGroupKeepsItsOwn() throws IOException {
-        options.libraryVersion(1);
-        PeerId only = start(1);
-        append(only, 1, 10);
-        compact(only);
-
-        restart(only);
-
-        assertIntact();
-        assertThat(cluster.status(only).version().library()).isEqualTo(1);
-        SnapshotStore store = node(only).storage().snapshots(GROUP);
-        try (InputStream in = store.open(store.latest().orElseThrow())) {
-            assertThat(SnapshotHeader.parseDelimitedFrom(in).getVersion().getLibrary())
-                    .isEqualTo(3);
-        }
     }
 }

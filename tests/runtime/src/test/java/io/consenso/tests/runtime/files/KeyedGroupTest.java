@@ -129,20 +129,4 @@ class KeyedGroupTest extends ClusterTest<KeyedGroupTest.Till> {
         assertThat(cluster.halted()).containsOnlyKeys(odd);
         assertThat(cluster.status(odd).fault().orElseThrow()).hasMessageContaining("declined -5");
     }
-
-    @Test
-    void belowLibraryVersion6SuchAMemberIsFoundAtTheNextKey() {
-        options.libraryVersion(5);
-        PeerId leader = start(3, 1);
-        PeerId odd = others(leader).get(0);
-        forgetful.add(odd);
-
-        assertThat(outcome(leader, "declined -5")).isEqualTo("OVERDRAFT");
-        run(1_000);
-        assertThat(cluster.halted()).isEmpty();
-        assertThat(outcome(leader, "paid 7")).isEqualTo("7");
-        run(1_000);
-
-        assertThat(cluster.halted()).containsOnlyKeys(odd);
-    }
 }

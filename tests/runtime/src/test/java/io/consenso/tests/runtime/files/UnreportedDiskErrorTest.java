@@ -121,10 +121,8 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
         cluster.peers().forEach(cluster::restart);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void theLeaderHaltsAndGivesNoRejection(int libraryVersion) {
-        options.libraryVersion(libraryVersion);
+    @Test
+    void theLeaderHaltsAndGivesNoRejection() {
         PeerId leader = start(3, 1);
         add(leader);
         full.add(leader);
@@ -134,10 +132,8 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
         assertThat(cluster.halted().get(leader)).hasMessageContaining("No space left");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void anErrorInAReplayHaltsBeforeAQuerySeesIt(int libraryVersion) {
-        options.libraryVersion(libraryVersion);
+    @Test
+    void anErrorInAReplayHaltsBeforeAQuerySeesIt() {
         PeerId only = start(1, 1);
         add(only);
         full.add(only);

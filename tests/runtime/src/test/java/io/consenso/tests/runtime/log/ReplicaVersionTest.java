@@ -79,7 +79,7 @@ class ReplicaVersionTest extends ReplicaTest {
 
     @Test
     void theVersionOfAnIdleMemberRisesAfterASlowReplay() {
-        options.libraryVersion(3);
+
         PeerId only = startOld(1, 0, 1);
         propose(only, "a");
         hooks(only).apply = command -> node(only).takes(Duration.ofSeconds(30));
@@ -87,14 +87,6 @@ class ReplicaVersionTest extends ReplicaTest {
         run(35_000);
 
         assertThat(version(only)).isEqualTo(2);
-    }
-
-    /** With seals, the leader also waits until each member has replayed its log. */
-    @Test
-    @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
-    void withoutSealsTheVersionDoesNotRiseWhileAMemberIsDown() {
-        options.libraryVersion(3);
-        theVersionDoesNotRiseWhileAMemberIsDown();
     }
 
     @Test

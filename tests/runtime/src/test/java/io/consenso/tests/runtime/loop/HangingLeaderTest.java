@@ -10,13 +10,10 @@ import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
-import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -53,22 +50,6 @@ class HangingLeaderTest extends ReplicaTest {
         run(20_000);
         hang(leader, FOR_EVER);
         assertReplaced(leader);
-    }
-
-    @Test
-    void handsOverWithoutTheFlagThatOlderBuildsWouldMisread() {
-        options.libraryVersion(4);
-        PeerId leader = started(1);
-        List<Byte> flags = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
-            if (Envelope.Kind.ENGINE.isOf(frame)) {
-                flags.add(frame.get(Envelope.LENGTH - 1));
-            }
-            return Verdict.DELIVER;
-        });
-        hang(leader, FOR_EVER);
-        assertReplaced(leader);
-        assertThat(flags).isNotEmpty().allMatch(last -> last >= 0);
     }
 
     @Test

@@ -230,8 +230,8 @@ class CountedStorageTest extends ReplicaTest {
         withhold(N3::equals);
         long before = node(N2).disk().lastIndex();
         node(N3).start();
-        // The version rises first.
-        runUntil(() -> node(N2).disk().lastIndex() > before + 1);
+
+        runUntil(() -> node(N2).disk().lastIndex() > before);
         simulation.network().cutOneWay(N1, N2);
         runUntil(() -> members(N1).index() > 0);
 

@@ -11,7 +11,6 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.ForwardingTransport;
@@ -30,30 +29,12 @@ import org.junit.jupiter.api.Test;
 class GroupIdentityLimitsTest extends HistoryTest {
     /** Recovers n2 in version 1 of the library, and adds the others again. */
     private void recoverInTheFirstVersion() {
-        options.libraryVersion(1);
         form();
         cluster.peers().forEach(cluster::crash);
         recover(N2);
         propose(N2, "recovered");
         others(N2).forEach(cluster::joinWithEmptyDisk);
         cluster.await(cluster.changeMembership(N2, now -> now.withVoter(N1, "").withVoter(N3, "")), SOON);
-    }
-
-    @Test
-    void aRecoveredGroupServesWhileOneMemberHoldsTheVersion() {
-        recoverInTheFirstVersion();
-        ReplicaOptions held = options.build();
-        ReplicaOptions newest = options.libraryVersion(3).build();
-        cluster.options(peer -> peer.equals(N1) ? newest : held);
-        cluster.crash(N1);
-        restart(N1);
-        propose(N2, "with an old leader");
-        run(1_000);
-        cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), N1), SOON);
-        CompletableFuture<Bytes> command = send(N1, "with an upgraded leader");
-        run(5_000);
-        assertThat(cluster.leader()).contains(N1);
-        assertThat(command).isCompleted();
     }
 
     @Test
@@ -181,7 +162,6 @@ class GroupIdentityLimitsTest extends HistoryTest {
 
     @Test
     void aClientSendsNoQueriesToAReplicaThatIsNotAMember() {
-        options.libraryVersion(1);
         form();
         cluster.peers().forEach(cluster::crash);
         cluster.loseDisk(N1);
@@ -198,12 +178,6 @@ class GroupIdentityLimitsTest extends HistoryTest {
 
     @Test
     void aClientFindsNewMembersThroughAWitness() {
-        findNewMembersThroughAWitness();
-    }
-
-    @Test
-    void aClientFindsNewMembersThroughAWitnessInTheFirstVersion() {
-        options.libraryVersion(1);
         findNewMembersThroughAWitness();
     }
 

@@ -62,23 +62,6 @@ class GroupIdentityTest extends HistoryTest {
     }
 
     @Test
-    void aClientThatHasUsedAGroupWithoutAnIdContinuesAfterTheUpgrade() {
-        options.libraryVersion(1);
-        assertThat(identity(form()).groupId()).isZero();
-        cluster.options(options.libraryVersion(3).build());
-        for (PeerId peer : cluster.peers()) {
-            assertThat(cluster.peers()).allMatch(any -> identity(any).groupId() == 0);
-            cluster.crash(peer);
-            restart(peer);
-            cluster.await(submit(OLD, "after " + peer), SOON);
-            run(1_000);
-        }
-        cluster.await(submit(OLD, "last"), SOON);
-        assertThat(identity(N1).groupId()).isNotZero();
-        assertThat(clients.get(OLD).identity()).contains(identity(N1));
-    }
-
-    @Test
     void aClientFailsAfterARestoreAndANewOneWorks() {
         GroupIdentity before = identity(form());
         cluster.await(submit(OLD, "lost"), SOON);
@@ -90,17 +73,6 @@ class GroupIdentityTest extends HistoryTest {
         assertThat(texts(N1)).containsExactly("in the backup", "of the new client");
         assertThat(identity(N1).groupId()).isEqualTo(before.groupId());
         assertThat(identity(N1).differsFrom(before)).isTrue();
-    }
-
-    @Test
-    void aRestoreIsAnotherHistoryAlsoInTheFirstVersionOfTheLibrary() {
-        options.libraryVersion(1);
-        form();
-        cluster.peers().forEach(cluster::crash);
-        restoreOn(N1);
-        assertOldClientFails();
-        propose(N1, "served");
-        assertThat(cluster.status(N1).version().library()).isEqualTo(1);
     }
 
     @Test
@@ -195,25 +167,20 @@ class GroupIdentityTest extends HistoryTest {
 
     @Test
     void eachStateMachineLearnsOfANewHistoryOnceBeforeItsFirstCommand() {
-        for (int version : List.of(3, 1)) {
-            clients.clear();
-            alone.clear();
-            backup.reset();
-            options.libraryVersion(version);
-            form();
-            cluster.peers().forEach(cluster::crash);
-            cluster.options(options.libraryVersion(3).build());
-            List<String> calls = new ArrayList<>();
-            hooks(N1).history = () -> calls.add("history");
-            hooks(N1).apply = command -> calls.add(command.payload().toUtf8());
-            restoreOn(N1);
-            propose(N1, "first");
-            checkpoint(N1);
-            cluster.crash(N1);
-            restart(N1);
-            propose(N1, "second");
-            assertThat(calls).containsExactly("history", "first", "second");
-        }
+
+        form();
+        cluster.peers().forEach(cluster::crash);
+
+        List<String> calls = new ArrayList<>();
+        hooks(N1).history = () -> calls.add("history");
+        hooks(N1).apply = command -> calls.add(command.payload().toUtf8());
+        restoreOn(N1);
+        propose(N1, "first");
+        checkpoint(N1);
+        cluster.crash(N1);
+        restart(N1);
+        propose(N1, "second");
+        assertThat(calls).containsExactly("history", "first", "second");
     }
 
     /** The survivor applies its old entries after it is elected, and commands already wait. */
@@ -254,12 +221,6 @@ class GroupIdentityTest extends HistoryTest {
     @Test
     void aReplicaWithTheDataOfAnEarlierGroupOfTheSameNameIsNotAdded() {
         assertDataOfAnEarlierGroupIsNotAdded(form());
-    }
-
-    @Test
-    void aGroupWithoutAnIdIsRecognisedByTheStoragesOfItsFounders() {
-        options.libraryVersion(2);
-        assertDataOfAnEarlierGroupIsNotAdded(start(3));
     }
 
     private void assertDataOfAnEarlierGroupIsNotAdded(PeerId leader) {

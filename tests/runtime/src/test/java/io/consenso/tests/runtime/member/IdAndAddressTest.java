@@ -2,9 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.runtime.member;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.consenso.Addresses;
 import io.consenso.Bytes;
@@ -14,7 +12,6 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.SurvivingReplica;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.machine.JournalMachine;
@@ -37,14 +34,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the ids and addresses in which builds differ. A replica at version 2 of the library simulates a build without
- * long ids, and a transport that accepts every address simulates one with a lenient parser.
- */
+/** Tests long ids and mistyped addresses. A transport that accepts every address stores them as release 0.2 did. */
 class IdAndAddressTest extends EngineTest {
     private static final String GROUP = "g";
-    private static final int OLD = 2;
-    private static final int NEW = ReplicaOptions.defaults().libraryVersion();
+
     private static final PeerId A = PeerId.of("a");
     private static final PeerId B = PeerId.of("b");
     private static final PeerId C = PeerId.of("c");
@@ -62,7 +55,7 @@ class IdAndAddressTest extends EngineTest {
 
     @Test
     void aMistypedAddressIsRefusedAndWhiteSpaceIsNotStored() {
-        startFounders(NEW);
+        startFounders();
         assertRefused(change(now -> now.withVoter(B, "b=host:1")), "b: leave out the id");
         assertRefused(change(now -> now.withVoter(B, " ")), "b: the text is empty");
         assertThat(change(now -> now.withVoter(B, " host:1\r")).join().member(B).address())
@@ -72,7 +65,7 @@ class IdAndAddressTest extends EngineTest {
     @Test
     void storedMistypedAddressesAreCorrectedOneByOne() {
         storeMistypedAddresses();
-        startFounders(NEW);
+        startFounders();
         for (PeerId peer : FOUNDERS) {
             Membership corrected = change(now -> now.withVoter(peer, "host:1")).join();
             assertThat(corrected.member(peer).address()).isEqualTo("host:1");
@@ -82,7 +75,7 @@ class IdAndAddressTest extends EngineTest {
     @Test
     void aMemberIsNotRemovedForANewDiskIfItsAddressCannotBeStoredAgain() {
         storeMistypedAddresses();
-        startFounders(NEW);
+        startFounders();
         assertRefused(onLeader(leader -> leader.replaceStorage(B)), "b: leave out the id");
         assertThat(replica(A).status().membership().voters()).containsExactly(A, B, C);
     }
@@ -105,58 +98,27 @@ class IdAndAddressTest extends EngineTest {
     }
 
     @Test
-    void aLongIdIsNotStoredBeforeAllMembersAreUpgraded() {
-        start(A, NEW, builder -> builder.voters(FOUNDERS));
-        start(B, NEW, builder -> builder.voters(FOUNDERS));
-        start(C, OLD, builder -> builder.voters(FOUNDERS));
-        start(LONG, NEW, Replica.Builder::join);
-        assertRefused(change(now -> now.withVoter(LONG, "")), "need version 3 of the library; upgrade [c]");
-
-        simulation.node(C).kill();
-        assertRefused(change(now -> now.withVoter(LONG, "")), "need version 3 of the library");
-        Bytes stored = simulation.node(A).storage().log(GROUP).hardState().orElseThrow();
-        assertThat(new String(stored.toArray(), ISO_8859_1)).doesNotContain(LONG.value());
-
-        start(C, NEW, builder -> builder.voters(FOUNDERS));
+    void aProcessWithTheLongestIdBecomesAVoter() {
+        startFounders();
+        start(LONG, Replica.Builder::join);
         assertThat(change(now -> now.withVoter(LONG, "")).join().voters()).contains(LONG);
-    }
-
-    @Test
-    void anOldBuildCannotJoinFoundersWithALongId() {
-        // The version stays low, because a founder has never answered.
-        List<PeerId> founders = List.of(A, B, LONG);
-        for (PeerId peer : List.of(A, LONG)) {
-            start(peer, NEW, builder -> builder.voters(founders).formWithout(List.of(B)));
-        }
-        start(C, OLD, Replica.Builder::join);
-        assertRefused(change(now -> now.without(B).withVoter(C, "")), "upgrade [c]");
-    }
-
-    @Test
-    void aReplicaThatMayReturnToAnOldBuildDoesNotStartWithALongId() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> start(LONG, OLD, Replica.Builder::join))
-                .withMessageEndingWith("but libraryVersion is 2");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> start(A, OLD, builder -> builder.voters(List.of(A, LONG))))
-                .withMessageEndingWith("but libraryVersion is 2");
     }
 
     private void storeMistypedAddresses() {
         isLenient = true;
-        startFounders(OLD);
+        startFounders();
         FOUNDERS.forEach(
                 peer -> change(now -> now.withVoter(peer, peer + "=host:1")).join());
         simulation.run(Duration.ofSeconds(1));
         isLenient = false;
     }
 
-    private void startFounders(int library) {
-        FOUNDERS.forEach(peer -> start(peer, library, builder -> builder.voters(FOUNDERS)));
+    private void startFounders() {
+        FOUNDERS.forEach(peer -> start(peer, builder -> builder.voters(FOUNDERS)));
     }
 
     /** Starts a process, in place of the one that runs. */
-    private void start(PeerId peer, int library, UnaryOperator<Replica.Builder> settings) {
+    private void start(PeerId peer, UnaryOperator<Replica.Builder> settings) {
         SimulatedNode process = simulation.node(peer);
         if (replicas.containsKey(peer)) {
             if (process.isUp()) {
@@ -170,9 +132,6 @@ class IdAndAddressTest extends EngineTest {
                     settings.apply(open(process).replica(GROUP))
                             .engine(engine())
                             .stateMachine(new JournalMachine())
-                            .options(ReplicaOptions.builder()
-                                    .libraryVersion(library)
-                                    .build())
                             .start());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -21,7 +21,6 @@ import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.ProcessCrashed;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.fixtures.Seeds;
-import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
 import java.time.Duration;
@@ -293,10 +292,9 @@ class SurvivingReplicaTest extends ReplicaTest {
         assertRefused(N3, "cannot read the data of n3");
     }
 
-    /** The survivor gets the next number. Multi-Paxos has numbers above 1,023 only from version 3 of the library on. */
+    /** The survivor gets the next number. Multi-Paxos stores numbers above 1,023 in another way. */
     @Test
-    void aMemberNumberThatOlderBuildsCannotReadRaisesTheVersion() {
-        options.libraryVersion(1);
+    void theSurvivorMayGetALargeMemberNumber() {
         for (int numbered : List.of(1022, 1023)) {
             stopAfterCommands(3, 1);
             SurvivingReplica.Report before = runTool(N3, SurvivingReplica::check);
@@ -305,12 +303,7 @@ class SurvivingReplicaTest extends ReplicaTest {
                 return survivor.continueAlone("alice");
             });
             restart(N3);
-            if (protocol == Protocol.PAXOS && numbered == 1023) {
-                run(100);
-                assertThat(cluster.halted().get(N3)).hasMessageContaining("version 3 of the library");
-                cluster.options(options.libraryVersion(3).build()).crash(N3);
-                restart(N3);
-            }
+
             assertThat(propose(N3, "after")).isEqualTo(21);
         }
     }

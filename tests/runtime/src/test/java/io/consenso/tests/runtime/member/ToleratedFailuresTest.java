@@ -140,21 +140,4 @@ class ToleratedFailuresTest extends ReplicaTest {
 
         assertThat(replica(leader).toleratedFailures()).hasValue(1);
     }
-
-    @Test
-    void aPeerWithAnOlderVersionCountsAndGetsNoNewFlag() {
-        options.libraryVersion(2);
-        PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
-        assertTolerates(1, leader);
-        simulation.network().filter((from, to, group, frame) -> {
-            assertThat(frame.get(Envelope.LENGTH - 1) & 0xf).isZero();
-            return Verdict.DELIVER;
-        });
-
-        node(follower).disk().stall(Duration.ofSeconds(20));
-        propose(leader, "a");
-
-        assertTolerates(1, leader);
-    }
 }

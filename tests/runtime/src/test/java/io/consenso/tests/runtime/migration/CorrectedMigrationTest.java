@@ -199,11 +199,10 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
     }
 
     @Test
-    void aFillThatStoppedWithVersion4OfTheLibraryStartsOver() {
-        options.libraryVersion(4);
+    void aFillThatHasStoppedStartsOver() {
         stopWith(Release.of(
                 UNIQUE, MigrationStep.fill(2, USERS, USERS, (id, name) -> Map.of(id == 700 ? 1_200L : id, name))));
-        options.libraryVersion(5);
+
         Release corrected = Release.of(UNIQUE, MigrationStep.fill(2, USERS, USERS, (id, name) -> Map.of(id, name)));
         cluster.peers().forEach(peer -> deploy(peer, corrected));
         assertEnds(ROWS);
@@ -263,25 +262,6 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
         awaitReport(cluster.peers(), "the keys of ids");
         cluster.peers().forEach(peer -> deploy(peer, corrected));
         assertEnds(ROWS);
-    }
-
-    @Test
-    void aCorrectionWaitsForMembersThatCannotBeAsked() {
-        options.libraryVersion(4);
-        stopWith(Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (id, name) -> clashing(name))));
-        Release corrected = Release.of(CORRECTED);
-        PeerId former = cluster.awaitLeader(SOON);
-        PeerId first = others(former).get(0);
-        options.libraryVersion(5);
-        deploy(first, corrected);
-        run(2_000);
-        cluster.await(cluster.transferLeadership(former, first), SOON);
-        run(5_000);
-        assertThat(cluster.halted()).isEmpty();
-        awaitReport(List.of(first), "version 5 of the library");
-
-        others(first).forEach(peer -> deploy(peer, corrected));
-        assertEnds(ROWS - 1);
     }
 
     @Test

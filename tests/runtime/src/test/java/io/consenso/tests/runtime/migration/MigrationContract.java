@@ -615,24 +615,6 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         assertJobs(3);
     }
 
-    @Test
-    void aMigrationWaitsForTheVersionOfTheLibrary() {
-        options.libraryVersion(3);
-        startOld(3, 1);
-        cluster.peers().forEach(peer -> restartAs(peer, 2));
-        run(10_000);
-        assertJobs(1);
-        assertThat(problem(cluster.peer(1)).orElseThrow()).contains("needs version 4 of the library");
-        restartAs(cluster.peer(1), 1);
-        assertJobs(1);
-
-        options.libraryVersion(4);
-        PeerId leader = upgrade(2);
-        runUntil(() -> version(leader) == 2);
-
-        assertJobs(2);
-    }
-
     /** The build has a new step, but still the former version. */
     @Test
     void aStepForAVersionThatTheGroupHasIsRefused() {

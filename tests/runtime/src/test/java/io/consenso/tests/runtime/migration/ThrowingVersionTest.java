@@ -14,7 +14,6 @@ import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.Tables;
 import io.consenso.tests.runtime.fixture.ClusterTest;
-import io.consenso.tests.runtime.fixture.Warnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -79,24 +78,6 @@ class ThrowingVersionTest extends ClusterTest<ThrowingVersionTest.Orders> {
             assertThat(order(peer)).isEqualTo("2 undone");
             assertThat(cluster.replica(peer).orElseThrow().divergences()).isEmpty();
         }
-    }
-
-    @Test
-    void anEntryOfLibraryVersionThreeTakesEffectAlsoInALaterReplay() {
-        options.libraryVersion(3);
-        order(start(3, 1));
-        options.version(2);
-        try (Warnings warnings = new Warnings()) {
-            restartAll();
-            assertThat(warnings.take()).anyMatch(line -> line.contains("versionRaised() threw at entry"));
-        }
-        assertAllServe(new Version(3, 2));
-
-        options.libraryVersion(4);
-        restartAll();
-        assertAllServe(new Version(4, 2));
-        restartAll();
-        assertAllServe(new Version(4, 2));
     }
 
     @Test

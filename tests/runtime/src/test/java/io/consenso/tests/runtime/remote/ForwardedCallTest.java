@@ -193,27 +193,6 @@ class ForwardedCallTest extends RemoteTest {
     }
 
     @Test
-    void aLeaderWithAnOlderVersionGetsNoFrameAndIsNamed() {
-        options.libraryVersion(2);
-        PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
-        run(500);
-
-        CompletableFuture<PeerId> call = at(follower, admin -> admin.transferLeadership(follower));
-        run(20);
-        assertThat(call).isDone();
-        assertThat(failureOf(call))
-                .isInstanceOf(ConsensusException.NotLeader.class)
-                .hasMessageContaining(leader + " has an older build");
-        reachOnly(follower);
-        assertThat(failureOf(remotely(client -> client.admin().members())))
-                .hasMessageContaining(leader + " has an older build");
-        assertThat(simulation.network().sent(CHANNEL)).isZero();
-        transfer(follower, leader);
-        transfer(leader, follower);
-    }
-
-    @Test
     void aClientThatReachesOneFollowerDoesEverything() {
         PeerId leader = start(4);
         List<PeerId> followers = others(leader);

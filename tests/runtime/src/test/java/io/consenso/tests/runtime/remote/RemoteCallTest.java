@@ -49,20 +49,6 @@ class RemoteCallTest extends RemoteTest {
     }
 
     @Test
-    void aSessionStaysWhileAMemberCouldNotCloseIt() {
-        options.libraryVersion(1);
-        start(3);
-        execute("a");
-        long before = simulation.now();
-        closeClient();
-        assertThat(Duration.ofNanos(simulation.now() - before)).isLessThan(Duration.ofMillis(500));
-        assertAllAgree();
-
-        assertThat(cluster.peers())
-                .allSatisfy(peer -> assertThat(hooks(peer).expired).isEmpty());
-    }
-
-    @Test
     void closingWaitsAtMostASecondForTheGroup() {
         start(3);
         execute("a");

@@ -68,24 +68,6 @@ class RemoteClientTest extends RemoteTest {
     }
 
     @Test
-    void aClientDoesNotUseItsSessionIdInAGroupThatWasFormedAgain() {
-        // Without an id of the group, the client cannot tell that it is another one.
-        options.libraryVersion(1);
-        PeerId only = start(1);
-        execute("old group");
-        cluster.loseDisk(only);
-        run(100);
-        proposeMany(only, 3, "gets the same session id ");
-        var unclear = submit("new group");
-        runUntil(unclear::isDone);
-
-        assertThat(execute("last")).isEqualTo(unclear.isCompletedExceptionally() ? 4 : 5);
-        assertThat(unclear.exceptionally(failure -> Bytes.ofLong(4)).join().toLong())
-                .isEqualTo(4);
-        assertAllAgree();
-    }
-
-    @Test
     void errorsSayWhetherTheCommandMayBeApplied() {
         options.commandBytesMax(10);
         limits = limits.withPendingMax(1, 1_000);

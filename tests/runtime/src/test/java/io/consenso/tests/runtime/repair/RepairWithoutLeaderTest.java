@@ -15,6 +15,7 @@ import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -222,8 +223,6 @@ class RepairWithoutLeaderTest extends ReplicaTest {
     @ValueSource(booleans = {false, true})
     @Tag("slow")
     void anEntryOfAnEarlierLeaderReplacesNoCommittedOne(boolean isLast) {
-        // Without seals, each command is one entry.
-        options.libraryVersion(3);
         PeerId old = start(3);
         cluster.peers().forEach(peer -> write(peer, 1));
         long first = last(old) + 1;
@@ -232,7 +231,9 @@ class RepairWithoutLeaderTest extends ReplicaTest {
         PeerId leader = cluster.leader().orElseThrow();
         run(1_000);
         int written = Math.toIntExact(first + 1 - last(leader));
-        write(leader, written);
+        IntStream.range(0, written).forEach(i -> propose(leader, "at " + i));
+        // The power fails before the leader logs a seal for these commands.
+        run(20);
         crashAll();
         assertThat(written).isPositive();
         assertThat(last(old)).isEqualTo(last(leader)).isEqualTo(first + 1);

@@ -320,16 +320,20 @@ class ReplicaRepairTest extends ReplicaTest {
         PeerId leader = cluster.leader().orElseThrow();
         run(1_000);
         if (cluster.status(leader).appliedIndex() < index) {
-            write(leader, 1);
+            propose(leader, "elsewhere");
+            run(20);
         }
-        others(old).forEach(peer -> assertThat(checkpoint(peer).index()).isEqualTo(index));
+        // The snapshots must begin before the leader logs a seal for that command.
+        others(old).stream()
+                .map(cluster::checkpoint)
+                .toList()
+                .forEach(snapshot ->
+                        assertThat(cluster.await(snapshot, SOON).index()).isEqualTo(index));
         run(100);
     }
 
     @Test
     void aMemberDoesNotCommitItsOwnEntryAtAnIndexThatADamagedPeerKnowsToBeCommitted() {
-        // Without seals, each command is one entry.
-        options.libraryVersion(3);
         options.trailingEntries(0);
         PeerId old = start(3);
         replaceElsewhere(old, appendAlone(old));
@@ -361,8 +365,6 @@ class ReplicaRepairTest extends ReplicaTest {
 
     @Test
     void entriesThatDoNotFollowTheSnapshotAreNeverApplied() {
-        // Without seals, each command is one entry.
-        options.libraryVersion(3);
         PeerId old = start(3);
         long first = appendAlone(old);
         replaceElsewhere(old, first);

@@ -48,13 +48,10 @@ class BuildComparisonTest extends ArchivedGroupTest {
     }
 
     @Test
-    void aLogWithoutSealsNeedsTheOtherBuild() throws IOException {
-        options = options.libraryVersion(3);
+    void twoBuildsAreComparedWithEachOther() throws IOException {
         start(Stock::new);
         send("add a 1");
-        try (var replay = archived().start(SCHEMA, new Stock())) {
-            assertThatThrownBy(replay::compareWithSeals).hasMessageContaining("nothing was compared");
-        }
+
         try (var replay = archived().start(SCHEMA, new Stock("a"));
                 var old = archived().start(SCHEMA, new Stock())) {
             assertThat(replay.compareWith(old).command()).contains("add a 1");
@@ -123,7 +120,7 @@ class BuildComparisonTest extends ArchivedGroupTest {
 
     @Test
     void aDigestedChangeIsCompared() throws IOException {
-        options = options.libraryVersion(3);
+
         start(() -> digesting("old"));
         send("add a 1");
         try (var replay = archived().start(SCHEMA, digesting("new"));

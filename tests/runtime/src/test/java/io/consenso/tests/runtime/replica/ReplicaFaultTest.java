@@ -19,16 +19,16 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.engine.ForwardingEngine;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
-import io.consenso.testkit.trace.FrameLabels;
 import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -614,10 +614,9 @@ class ReplicaFaultTest extends ReplicaTest {
     }
 
     private static Frame frame(byte kind, long storage, byte[] content) {
-        byte[] prefix = ByteBuffer.allocate(FrameLabels.PREFIX)
-                .put(kind)
-                .putLong(storage)
-                .array();
+        byte[] prefix = Envelope.prefix(FORWARD, storage, Envelope.ANY_STORAGE, Format.FLOOR)
+                .toArray();
+        prefix[0] = kind;
         return Frame.of(Bytes.wrap(prefix), Bytes.wrap(content));
     }
 

@@ -381,11 +381,11 @@ class ReplicaSnapshotTest extends ReplicaTest {
         assertThat(hooks(behind).restores).isEqualTo(1);
     }
 
-    /** Without seals, nothing else holds the older snapshot back. */
+    /** A replica that accepts differences does not wait for seals, so nothing else holds the older snapshot back. */
     @Test
     @SuppressWarnings("JUnitMethodInvoked") // the same test with another setting
-    void withoutSealsASnapshotTakenHereNeverReplacesANewerOne() {
-        options.libraryVersion(3);
+    void withoutAWaitForSealsASnapshotTakenHereNeverReplacesANewerOne() {
+        options.haltOnDivergence(false);
         aSnapshotTakenHereNeverReplacesANewerOneFetchedMeanwhile();
     }
 

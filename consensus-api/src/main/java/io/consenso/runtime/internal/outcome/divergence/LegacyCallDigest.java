@@ -8,11 +8,11 @@ import io.consenso.runtime.internal.core.request.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** Digests each effect when it is made, as groups with version 3 of the library do. Their order therefore counts. */
-final class CallsInOrder implements CallDigest {
+final class LegacyCallDigest implements CallDigest {
     private final RunningDigest digest;
     private long before;
 
-    CallsInOrder(RunningDigest digest) {
+    LegacyCallDigest(RunningDigest digest) {
         this.digest = digest;
     }
 
