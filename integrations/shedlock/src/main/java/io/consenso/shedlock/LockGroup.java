@@ -105,7 +105,7 @@ final class LockGroup {
      * Returns how long ago a client was first seen to have followed a new history, or {@link Long#MAX_VALUE} if it has not.
      */
     long millisInNewHistory() {
-        GroupPosition position = position();
+        GroupPosition position = group.position();
         Seen seen = history.updateAndGet(before -> {
             if (position.equals(GroupPosition.ZERO)) {
                 return before;
@@ -122,16 +122,8 @@ final class LockGroup {
 
     /** Returns whether the group was restored or recovered, and may have had a lock of this age before this object. */
     boolean mayHaveRestored(long ageMillis) {
-        return position().identity().historyId() != 0
+        return group.position().identity().historyId() != 0
                 && ageMillis > TimeUnit.NANOSECONDS.toMillis(host.nanoTime() - createdNanos);
-    }
-
-    private GroupPosition position() {
-        try {
-            return group.position();
-        } catch (UnsupportedOperationException e) {
-            return GroupPosition.ZERO;
-        }
     }
 
     private static Bytes result(LockCommand command, CompletableFuture<Bytes> reply) throws NoAnswer {

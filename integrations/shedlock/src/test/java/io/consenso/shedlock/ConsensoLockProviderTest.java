@@ -19,7 +19,9 @@ import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
 import io.consenso.GroupCalls;
+import io.consenso.GroupPosition;
 import io.consenso.ReadMode;
 import io.consenso.spi.Host;
 import io.consenso.testkit.simulation.ForwardingHost;
@@ -125,6 +127,21 @@ class ConsensoLockProviderTest {
         @Override
         public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<Bytes> propose(Bytes command, int version) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void consume(String name, FeedHandler<Bytes> handler) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public GroupPosition position() {
+            return GroupPosition.ZERO;
         }
 
         @Override

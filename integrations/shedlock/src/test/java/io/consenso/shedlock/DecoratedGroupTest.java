@@ -14,7 +14,9 @@ import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Bytes;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
 import io.consenso.GroupCalls;
+import io.consenso.GroupPosition;
 import io.consenso.ReadMode;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Replica;
@@ -71,6 +73,21 @@ class DecoratedGroupTest {
         @Override
         public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
             return replica.events(from);
+        }
+
+        @Override
+        public CompletableFuture<Bytes> propose(Bytes command, int version) {
+            return replica.propose(command, version);
+        }
+
+        @Override
+        public void consume(String name, FeedHandler<Bytes> handler) {
+            replica.consume(name, handler);
+        }
+
+        @Override
+        public GroupPosition position() {
+            return replica.position();
         }
 
         @Override

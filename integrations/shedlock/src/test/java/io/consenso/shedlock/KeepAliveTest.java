@@ -16,6 +16,7 @@ import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
 import io.consenso.GroupCalls;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
@@ -76,6 +77,16 @@ class KeepAliveTest {
 
         @Override
         public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<Bytes> propose(Bytes command, int version) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void consume(String name, FeedHandler<Bytes> handler) {
             throw new UnsupportedOperationException();
         }
 
