@@ -741,8 +741,7 @@
       </activation>
       <properties>
         <analysis.excluded>.*/target/generated.*</analysis.excluded>
-        <!-- InlineMeSuggester asks for an annotation of Error Prone on each deprecated delegation. -->
-        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${analysis.excluded} -Xep:InlineMeSuggester:OFF</errorprone>
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${analysis.excluded}</errorprone>
       </properties>
       <build>
         <plugins>
