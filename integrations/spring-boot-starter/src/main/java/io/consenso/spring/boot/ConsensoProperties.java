@@ -150,7 +150,7 @@ record ConsensoProperties(
      * @param version Newest version of commands and state that the state machines of the application understand.
      * @param oldestVersion Oldest version that the state machines of the application still support. Older data is refused.
      * @param autoRaiseVersion Whether the version of a group rises as soon as all members support it. If false, it waits for consenso raise-version.
-     * @param libraryVersion Newest version of Consenso's formats that this member accepts. By default, the newest of this build.
+     * @param libraryVersion Newest version of Consenso's formats that this member accepts. Only that of this build is allowed.
      * @param replyAfterSeal Whether a reply waits until the log also has its outcome, which takes a second round. The same on all members.
      * @param feedRetention How long the feed keeps events. By default, for any time.
      * @param feedRetentionBytes How much of its events a state machine in RocksDB keeps on disk. By default 1 GB or less on a small volume, or any size if feed-retention is set.

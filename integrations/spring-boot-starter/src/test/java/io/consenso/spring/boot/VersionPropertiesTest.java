@@ -59,4 +59,10 @@ class VersionPropertiesTest {
         assertThat(apps.failure(Tally.class, "consenso.replica.oldest-version=2"))
                 .contains("oldestVersion");
     }
+
+    @Test
+    void anOlderLibraryVersionIsRefused() {
+        assertThat(apps.failure(Tally.class, "consenso.replica.library-version=5"))
+                .contains("libraryVersion must be");
+    }
 }

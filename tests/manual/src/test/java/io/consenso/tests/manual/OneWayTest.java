@@ -16,12 +16,8 @@ class OneWayTest {
     private static final String OTHER_WAYS = "docs/reference/other-ways.md";
 
     /** These describe the other ways, or must be complete. */
-    private static final Set<String> NO_GUIDES = Set.of(
-            OTHER_WAYS,
-            "CHANGELOG.md",
-            "docs/reference/old-upgrades.md",
-            "docs/reference/upgrade-steps.md",
-            "docs/algorithms/replication-styles.md");
+    private static final Set<String> NO_GUIDES =
+            Set.of(OTHER_WAYS, "CHANGELOG.md", "docs/reference/old-data.md", "docs/algorithms/replication-styles.md");
 
     @Test
     void theTutorialNeedsOnlyTheTwelveListedTypes() throws IOException {

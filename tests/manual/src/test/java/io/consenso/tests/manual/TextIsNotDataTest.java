@@ -39,7 +39,7 @@ class TextIsNotDataTest {
             # Stored data: the code of a rejection is part of its text, and only the engine's name tags a hard state.
             ConsensusException 3, StoredHistory 1
             # The operating system, the JDK, RocksDB and the SDK of S3 give no code.
-            AddressProbe 1, BackupState 1, Diagnosis 5, NativeLibrary 1, S3Store 1, TableFormat 1, Tls 3
+            AddressProbe 1, BackupState 1, Diagnosis 5, NativeLibrary 1, S3Store 1, Tls 3
             # The API of the transport has no exception of its own for unusable keys.
             TlsFailureAnalyzer 1
             # Reflection and stack traces know a method only by its name.
