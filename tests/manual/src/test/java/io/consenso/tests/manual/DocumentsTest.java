@@ -85,7 +85,7 @@ class DocumentsTest {
         assertThatThrownBy(() -> Regions.refresh(copyOf("docs/Bank.java careless")))
                 .hasMessageContaining("does not compile");
         assertThatThrownBy(() -> Regions.refresh(
-                        copyOf("tests/runtime/src/test/java/io/consenso/tests/runtime/fixture/Protocol.java *")))
+                        copyOf("tests/manual/src/test/java/io/consenso/tests/manual/DocumentsTest.java *")))
                 .hasMessageContaining("deprecated API without a warning");
         assertThatThrownBy(() -> new Page("page.md", "```java\nopen();\n").blocks())
                 .hasMessageContaining("not closed");

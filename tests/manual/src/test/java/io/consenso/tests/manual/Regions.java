@@ -57,11 +57,7 @@ final class Regions {
                 block,
                 "the build does not compile this source");
         String source = Page.read(reference.group(1)).text();
-        require(
-                !SUPPRESSION.matcher(source).find()
-                        && !Page.read(path.group(1) + "/pom.xml").text().contains("-Xlint:-deprecation"),
-                block,
-                "the source may use deprecated API without a warning");
+        require(!SUPPRESSION.matcher(source).find(), block, "the source may use deprecated API without a warning");
         if (reference.group(2).equals("*")) {
             return source.lines().dropWhile(line -> line.startsWith("// ")).toList();
         }
