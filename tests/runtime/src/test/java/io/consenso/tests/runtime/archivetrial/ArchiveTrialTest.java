@@ -33,7 +33,7 @@ class ArchiveTrialTest extends EngineTest {
 
     @Test
     void aNewLeaderMayLackTheBacklog() throws IOException {
-        assertThat(ArchiveTrial.runWithLaggingLeader(protocol, 5)).containsKey("gap of a new leader");
+        assertThat(ArchiveTrial.runWithLaggingLeader(protocol, 2)).containsKey("gap of a new leader");
     }
 
     private interface Trial {

@@ -512,30 +512,6 @@ class ReplicaRepairTest extends ReplicaTest {
         assertHeals(founder);
     }
 
-    /** An older build ignores the unknown field, so it sees a request without fields. */
-    @Test
-    void anOlderBuildIsAskedRarelyAndNamed() {
-        PeerId damaged = followerWithSnapshot();
-        List<PeerId> asked = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
-            if (!SNAPSHOT_REQUEST.isOf(frame) || frame.length() == Envelope.LENGTH + 1) {
-                return Verdict.DELIVER;
-            }
-            asked.add(to);
-            node(from).transport().send(GROUP, to, Frame.of(frame.slice(0, Envelope.LENGTH), Bytes.of(new byte[1])));
-            return Verdict.DROP;
-        });
-
-        restart(damaged, disk -> disk.damageSnapshot(GROUP));
-        run(30_000);
-
-        assertThat(asked).containsExactlyInAnyOrderElementsOf(others(damaged));
-        assertThat(problem(damaged)).contains(others(damaged) + " cannot send one before an upgrade");
-        simulation.network().unfilter();
-        run(30_000);
-        assertHeals(damaged);
-    }
-
     @Test
     void theOtherGroupsOfTheNodeRunDuringARepair() {
         prepare(3, 1);

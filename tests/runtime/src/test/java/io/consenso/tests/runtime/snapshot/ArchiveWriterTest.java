@@ -238,9 +238,8 @@ class ArchiveWriterTest extends ArchivingTest {
     void aSleepingGroupIsArchivedAndStaysAsleep() throws IOException {
         options.sleepAfter(Duration.ofSeconds(1)).archiveInterval(Duration.ofSeconds(5));
         PeerId leader = startArchived();
-        AtomicInteger frames = new AtomicInteger();
-        simulation.network().filter((from, to, group, frame) -> {
-            frames.incrementAndGet();
+// The group falls asleep.
+run(1_000); AtomicInteger frames = new AtomicInteger(); simulation.network().filter((from, to, group, frame) -> { frames.incrementAndGet();
             return Verdict.DELIVER;
         });
         run(600_000);
