@@ -90,40 +90,23 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     private void dispatch(PeerId from, Message message) {
-        if (message instanceof FromLeader m) {
-            follow(from, m);
-        } else if (message instanceof Message.Accepted m) {
-            proposer.phase().onAccepted(from, m);
-        } else if (message instanceof Message.HeartbeatReply m) {
-            proposer.phase().onHeartbeatReply(from, m);
-        } else if (message instanceof Message.Prepare m) {
-            prepare(from, m);
-        } else if (message instanceof Message.Promise m) {
-            proposer.phase().onPromise(from, m);
-        } else if (message instanceof Message.Nack m) {
-            proposer.onNack(from, m);
-        } else if (message instanceof Message.Poll m) {
-            proposer.onPoll(from, m);
-        } else if (message instanceof Message.PollReply m) {
-            proposer.onPollReply(from, m);
-        } else if (message instanceof Message.LearnRequest m) {
-            learner.onLearnRequest(from, m);
-        } else if (message instanceof Message.LearnReply m) {
-            stepDownOnHigherPromise(() -> learner.onLearnReply(from, m));
-        } else if (message instanceof Message.SnapshotOffer m) {
-            learner.onSnapshotOffer(from, m);
-        } else if (message instanceof Message.ReadIndexRequest m) {
-            proposer.phase().onReadIndexRequest(from, m);
-        } else if (message instanceof Message.ReadIndexReply m) {
-            proposer.phase().onReadIndexReply(m);
-        } else if (message instanceof Message.ReadIndexRefused m) {
-            proposer.phase().onReadIndexRefused(m);
-        } else if (message instanceof Message.ReadProbe m) {
-            quorumReads.onProbe(from, m);
-        } else if (message instanceof Message.ReadProbeReply m) {
-            quorumReads.onReply(from, m);
-        } else {
-            throw new IllegalStateException("no handler for " + message);
+        switch (message) {
+            case FromLeader m -> follow(from, m);
+            case Message.Accepted m -> proposer.phase().onAccepted(from, m);
+            case Message.HeartbeatReply m -> proposer.phase().onHeartbeatReply(from, m);
+            case Message.Prepare m -> prepare(from, m);
+            case Message.Promise m -> proposer.phase().onPromise(from, m);
+            case Message.Nack m -> proposer.onNack(from, m);
+            case Message.Poll m -> proposer.onPoll(from, m);
+            case Message.PollReply m -> proposer.onPollReply(from, m);
+            case Message.LearnRequest m -> learner.onLearnRequest(from, m);
+            case Message.LearnReply m -> stepDownOnHigherPromise(() -> learner.onLearnReply(from, m));
+            case Message.SnapshotOffer m -> learner.onSnapshotOffer(from, m);
+            case Message.ReadIndexRequest m -> proposer.phase().onReadIndexRequest(from, m);
+            case Message.ReadIndexReply m -> proposer.phase().onReadIndexReply(m);
+            case Message.ReadIndexRefused m -> proposer.phase().onReadIndexRefused(m);
+            case Message.ReadProbe m -> quorumReads.onProbe(from, m);
+            case Message.ReadProbeReply m -> quorumReads.onReply(from, m);
         }
     }
 
@@ -137,17 +120,26 @@ final class PaxosEngine implements Engine<Message> {
             stepDownOnHigherPromise(() -> state.promise(message.ballot()));
         }
         proposer.onLeaderContact(from);
-        if (message instanceof Message.Accept accept) {
-            acceptor.onAccept(from, accept);
-        } else if (message instanceof Message.Heartbeat heartbeat) {
-            acceptor.onHeartbeat(from, heartbeat);
+        switch (message) {
+            case Message.Accept accept -> {
+                acceptor.onAccept(from, accept);
+                learnWatermark(from, accept);
+            }
+            case Message.Chosen chosen -> learnWatermark(from, chosen);
+            case Message.Heartbeat heartbeat -> {
+                acceptor.onHeartbeat(from, heartbeat);
+                learnWatermark(from, heartbeat);
+                learner.storeIfIdle();
+            }
+            case Message.TakeOver request -> {
+                learnWatermark(from, request);
+                proposer.onTakeOver(request);
+            }
         }
+    }
+
+    private void learnWatermark(PeerId from, FromLeader message) {
         learner.watermark(from, message.ballot(), message.watermark());
-        if (message instanceof Message.Heartbeat) {
-            learner.storeIfIdle();
-        } else if (message instanceof Message.TakeOver request) {
-            proposer.onTakeOver(request);
-        }
     }
 
     private void prepare(PeerId from, Message.Prepare prepare) {

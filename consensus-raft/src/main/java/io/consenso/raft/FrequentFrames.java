@@ -28,22 +28,28 @@ final class FrequentFrames {
     private FrequentFrames() {}
 
     static @Nullable Frame encode(Message message) {
-        if (message instanceof Message.Append m) {
-            return m.entries().size() == 1 ? encodeAppend(m, m.entries().get(0)) : null;
-        } else if (message instanceof Message.AppendAccepted m) {
-            return numbers(m.term(), Header.APPEND_ACCEPTED_FIELD_NUMBER, m.match(), 0, 0);
-        } else if (message instanceof Message.CommitNotice m) {
-            return numbers(m.term(), Header.COMMIT_NOTICE_FIELD_NUMBER, m.commit(), 0, 0);
-        } else if (message instanceof Message.Heartbeat m) {
-            return numbers(m.term(), Header.HEARTBEAT_FIELD_NUMBER, m.commit(), m.round(), 0);
-        } else if (message instanceof Message.HeartbeatReply m) {
-            return numbers(m.term(), Header.HEARTBEAT_REPLY_FIELD_NUMBER, m.round(), 0, 0);
-        } else if (message instanceof Message.ReadIndexRequest m) {
-            return idAndNumbers(m.term(), Header.READ_INDEX_REQUEST_FIELD_NUMBER, m.request(), 0, 0);
-        } else if (message instanceof Message.ReadIndexReply m) {
-            return idAndNumbers(m.term(), Header.READ_INDEX_REPLY_FIELD_NUMBER, m.request(), m.index(), 0);
-        }
-        return null;
+        return switch (message) {
+            case Message.Append m ->
+                m.entries().size() == 1 ? encodeAppend(m, m.entries().get(0)) : null;
+            case Message.AppendAccepted m -> numbers(m.term(), Header.APPEND_ACCEPTED_FIELD_NUMBER, m.match(), 0, 0);
+            case Message.CommitNotice m -> numbers(m.term(), Header.COMMIT_NOTICE_FIELD_NUMBER, m.commit(), 0, 0);
+            case Message.Heartbeat m -> numbers(m.term(), Header.HEARTBEAT_FIELD_NUMBER, m.commit(), m.round(), 0);
+            case Message.HeartbeatReply m -> numbers(m.term(), Header.HEARTBEAT_REPLY_FIELD_NUMBER, m.round(), 0, 0);
+            case Message.ReadIndexRequest m ->
+                idAndNumbers(m.term(), Header.READ_INDEX_REQUEST_FIELD_NUMBER, m.request(), 0, 0);
+            case Message.ReadIndexReply m ->
+                idAndNumbers(m.term(), Header.READ_INDEX_REPLY_FIELD_NUMBER, m.request(), m.index(), 0);
+            case Message.AppendRejected _,
+                    Message.ElectionRequest _,
+                    Message.PreVoteReply _,
+                    Message.VoteReply _,
+                    Message.TimeoutNow _,
+                    Message.ReadIndexRefused _,
+                    Message.SnapshotOffer _,
+                    Message.SnapshotInstalled _,
+                    Message.TermNotice _,
+                    Message.Removed _ -> null;
+        };
     }
 
     private static Frame encodeAppend(Message.Append append, Entry entry) {

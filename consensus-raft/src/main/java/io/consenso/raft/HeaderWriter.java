@@ -29,81 +29,56 @@ final class HeaderWriter {
 
     static Header header(Message message) {
         Header.Builder header = Header.newBuilder().setTerm(message.term());
-        if (message instanceof Message.Append || message instanceof Message.AppendAccepted) {
-            writeAppend(header, message);
-        } else if (message instanceof Message.ElectionRequest || isVoteReply(message)) {
-            writeElection(header, message);
-        } else if (message instanceof Message.AppendRejected m) {
-            header.setAppendRejected(AppendRejectedBody.newBuilder()
-                    .setPreviousIndex(m.previousIndex())
-                    .setConflict(position(m.conflict())));
-        } else if (message instanceof Message.SnapshotOffer m) {
-            header.setSnapshotOffer(offer(m.meta()));
-        } else if (message instanceof Message.SnapshotInstalled m) {
-            header.setSnapshotInstalled(SnapshotInstalledBody.newBuilder().setIndex(m.index()));
-        } else if (message instanceof Message.TimeoutNow m) {
-            header.setTimeoutNow(position(m.last()));
-        } else if (message instanceof Message.Removed m) {
-            header.setRemoved(RemovedBody.newBuilder().setMembership(MembershipCodec.toByteString(m.members())));
-        } else if (message instanceof Message.TermNotice) {
-            header.setTermNotice(TermNoticeBody.getDefaultInstance());
-        } else {
-            writeContact(header, message);
+        switch (message) {
+            case Message.Append m -> header.setAppend(append(m));
+            case Message.AppendAccepted m ->
+                header.setAppendAccepted(AppendAcceptedBody.newBuilder().setMatch(m.match()));
+            case Message.AppendRejected m ->
+                header.setAppendRejected(AppendRejectedBody.newBuilder()
+                        .setPreviousIndex(m.previousIndex())
+                        .setConflict(position(m.conflict())));
+            case Message.Heartbeat m ->
+                header.setHeartbeat(
+                        HeartbeatBody.newBuilder().setCommit(m.commit()).setRound(m.round()));
+            case Message.HeartbeatReply m ->
+                header.setHeartbeatReply(HeartbeatReplyBody.newBuilder().setRound(m.round()));
+            case Message.CommitNotice m ->
+                header.setCommitNotice(CommitNoticeBody.newBuilder().setCommit(m.commit()));
+            case Message.RequestPreVote m -> header.setRequestPreVote(position(m.last()));
+            case Message.PreVoteReply m ->
+                header.setPreVoteReply(VoteReplyBody.newBuilder().setGranted(m.granted()));
+            case Message.RequestVote m -> header.setRequestVote(position(m.last()));
+            case Message.RequestTransferVote m -> header.setRequestTransferVote(position(m.last()));
+            case Message.VoteReply m ->
+                header.setVoteReply(VoteReplyBody.newBuilder().setGranted(m.granted()));
+            case Message.TimeoutNow m -> header.setTimeoutNow(position(m.last()));
+            case Message.ReadIndexRequest m ->
+                header.setReadIndexRequest(ReadIndexBody.newBuilder().setRequest(m.request()));
+            case Message.ReadIndexReply m ->
+                header.setReadIndexReply(
+                        ReadIndexReplyBody.newBuilder().setRequest(m.request()).setIndex(m.index()));
+            case Message.ReadIndexRefused m ->
+                header.setReadIndexRefused(ReadIndexBody.newBuilder().setRequest(m.request()));
+            case Message.SnapshotOffer m -> header.setSnapshotOffer(offer(m.meta()));
+            case Message.SnapshotInstalled m ->
+                header.setSnapshotInstalled(SnapshotInstalledBody.newBuilder().setIndex(m.index()));
+            case Message.Removed m ->
+                header.setRemoved(RemovedBody.newBuilder().setMembership(MembershipCodec.toByteString(m.members())));
+            case Message.TermNotice _ -> header.setTermNotice(TermNoticeBody.getDefaultInstance());
         }
         return header.build();
     }
 
-    private static boolean isVoteReply(Message message) {
-        return message instanceof Message.PreVoteReply || message instanceof Message.VoteReply;
-    }
-
-    private static void writeAppend(Header.Builder header, Message message) {
-        if (message instanceof Message.Append m) {
-            AppendHeader.Builder append = AppendHeader.newBuilder()
-                    .setPrevious(position(m.previous()))
-                    .setCommit(m.commit());
-            for (Entry entry : m.entries()) {
-                append.addEntryTerm(entry.epoch())
-                        .addEntryKind(EntryReader.number(entry.kind()))
-                        .addPayloadLength(entry.payload().length());
-            }
-            header.setAppend(append);
-        } else if (message instanceof Message.AppendAccepted m) {
-            header.setAppendAccepted(AppendAcceptedBody.newBuilder().setMatch(m.match()));
+    private static AppendHeader.Builder append(Message.Append message) {
+        AppendHeader.Builder append = AppendHeader.newBuilder()
+                .setPrevious(position(message.previous()))
+                .setCommit(message.commit());
+        for (Entry entry : message.entries()) {
+            append.addEntryTerm(entry.epoch())
+                    .addEntryKind(EntryReader.number(entry.kind()))
+                    .addPayloadLength(entry.payload().length());
         }
-    }
-
-    private static void writeElection(Header.Builder header, Message message) {
-        if (message instanceof Message.RequestPreVote m) {
-            header.setRequestPreVote(position(m.last()));
-        } else if (message instanceof Message.PreVoteReply m) {
-            header.setPreVoteReply(VoteReplyBody.newBuilder().setGranted(m.granted()));
-        } else if (message instanceof Message.RequestVote m) {
-            header.setRequestVote(position(m.last()));
-        } else if (message instanceof Message.RequestTransferVote m) {
-            header.setRequestTransferVote(position(m.last()));
-        } else if (message instanceof Message.VoteReply m) {
-            header.setVoteReply(VoteReplyBody.newBuilder().setGranted(m.granted()));
-        }
-    }
-
-    private static void writeContact(Header.Builder header, Message message) {
-        if (message instanceof Message.Heartbeat m) {
-            header.setHeartbeat(HeartbeatBody.newBuilder().setCommit(m.commit()).setRound(m.round()));
-        } else if (message instanceof Message.HeartbeatReply m) {
-            header.setHeartbeatReply(HeartbeatReplyBody.newBuilder().setRound(m.round()));
-        } else if (message instanceof Message.CommitNotice m) {
-            header.setCommitNotice(CommitNoticeBody.newBuilder().setCommit(m.commit()));
-        } else if (message instanceof Message.ReadIndexRequest m) {
-            header.setReadIndexRequest(ReadIndexBody.newBuilder().setRequest(m.request()));
-        } else if (message instanceof Message.ReadIndexReply m) {
-            header.setReadIndexReply(
-                    ReadIndexReplyBody.newBuilder().setRequest(m.request()).setIndex(m.index()));
-        } else if (message instanceof Message.ReadIndexRefused m) {
-            header.setReadIndexRefused(ReadIndexBody.newBuilder().setRequest(m.request()));
-        } else {
-            throw new IllegalStateException("no header for " + message);
-        }
+        return append;
     }
 
     private static Position position(LogPosition position) {

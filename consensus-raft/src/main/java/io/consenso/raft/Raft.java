@@ -96,9 +96,16 @@ public final class Raft {
 
         @Override
         public boolean countsInQuorum(Message message, Role role) {
-            return message instanceof Message.PreVoteReply
-                    || message instanceof Message.VoteReply
-                    || message instanceof Message.ToLeader;
+            return switch (message) {
+                case Message.ToLeader _, Message.PreVoteReply _, Message.VoteReply _ -> true;
+                case Message.FromLeader _,
+                        Message.ElectionRequest _,
+                        Message.ReadIndexRequest _,
+                        Message.ReadIndexReply _,
+                        Message.ReadIndexRefused _,
+                        Message.TermNotice _,
+                        Message.Removed _ -> false;
+            };
         }
 
         @Override

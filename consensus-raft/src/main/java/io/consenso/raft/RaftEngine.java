@@ -113,49 +113,47 @@ final class RaftEngine implements Engine<Message> {
     }
 
     private static boolean needsTermNotice(Message message) {
-        return message instanceof Message.FromLeader
-                || message instanceof Message.ElectionRequest
-                || message instanceof Message.ReadIndexRequest;
+        return switch (message) {
+            case Message.FromLeader _, Message.ElectionRequest _, Message.ReadIndexRequest _ -> true;
+            case Message.ToLeader _,
+                    Message.PreVoteReply _,
+                    Message.VoteReply _,
+                    Message.ReadIndexReply _,
+                    Message.ReadIndexRefused _,
+                    Message.TermNotice _,
+                    Message.Removed _ -> false;
+        };
     }
 
     private void dispatch(PeerId from, Message message) {
-        if (message instanceof Message.Append m) {
-            follow(from).onAppend(from, m);
-        } else if (message instanceof Message.AppendAccepted m) {
-            role.onAppendAccepted(from, m);
-        } else if (message instanceof Message.Heartbeat m) {
-            follow(from).onHeartbeat(from, m);
-        } else if (message instanceof Message.HeartbeatReply m) {
-            role.onHeartbeatReply(from, m);
-        } else if (message instanceof Message.CommitNotice m) {
-            follow(from).onCommitNotice(m);
-        } else if (message instanceof Message.AppendRejected m) {
-            role.onAppendRejected(from, m);
-        } else if (message instanceof Message.ReadIndexRequest m) {
-            role.onReadIndexRequest(from, m);
-        } else if (message instanceof Message.ReadIndexReply m) {
-            role.onReadIndexReply(m);
-        } else if (message instanceof Message.ReadIndexRefused m) {
-            role.onReadIndexRefused(m);
-        } else if (message instanceof Message.SnapshotOffer m) {
-            follow(from);
-            snapshots.offered(from, m.meta());
-        } else if (message instanceof Message.SnapshotInstalled m) {
-            role.onSnapshotInstalled(from, m);
-        } else if (message instanceof Message.RequestPreVote m) {
-            voter.onRequestPreVote(from, m, role);
-        } else if (message instanceof Message.PreVoteReply m) {
-            role.onPreVoteReply(from, m);
-            countVotes();
-        } else if (message instanceof Message.ElectionRequest m) {
-            voter.onRequestVote(from, m, role);
-        } else if (message instanceof Message.TimeoutNow m) {
-            onTimeoutNow(from, m);
-        } else if (message instanceof Message.VoteReply m) {
-            role.onVoteReply(from, m);
-            countVotes();
-        } else if (!(message instanceof Message.TermNotice)) {
-            throw new IllegalStateException("no handler for " + message);
+        switch (message) {
+            case Message.Append m -> follow(from).onAppend(from, m);
+            case Message.AppendAccepted m -> role.onAppendAccepted(from, m);
+            case Message.Heartbeat m -> follow(from).onHeartbeat(from, m);
+            case Message.HeartbeatReply m -> role.onHeartbeatReply(from, m);
+            case Message.CommitNotice m -> follow(from).onCommitNotice(m);
+            case Message.AppendRejected m -> role.onAppendRejected(from, m);
+            case Message.ReadIndexRequest m -> role.onReadIndexRequest(from, m);
+            case Message.ReadIndexReply m -> role.onReadIndexReply(m);
+            case Message.ReadIndexRefused m -> role.onReadIndexRefused(m);
+            case Message.SnapshotOffer m -> {
+                follow(from);
+                snapshots.offered(from, m.meta());
+            }
+            case Message.SnapshotInstalled m -> role.onSnapshotInstalled(from, m);
+            case Message.RequestPreVote m -> voter.onRequestPreVote(from, m, role);
+            case Message.PreVoteReply m -> {
+                role.onPreVoteReply(from, m);
+                countVotes();
+            }
+            case Message.ElectionRequest m -> voter.onRequestVote(from, m, role);
+            case Message.TimeoutNow m -> onTimeoutNow(from, m);
+            case Message.VoteReply m -> {
+                role.onVoteReply(from, m);
+                countVotes();
+            }
+            // Both have had their effect in receive.
+            case Message.TermNotice _, Message.Removed _ -> {}
         }
     }
 

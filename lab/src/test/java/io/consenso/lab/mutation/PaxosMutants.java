@@ -232,11 +232,13 @@ final class PaxosMutants {
                             stepDownOnHigherPromise(() -> state.promise(message.ballot()));
                         }
                         proposer.onLeaderContact(from);
-                        if (message instanceof Message.Accept accept) {
+                        switch (message) {
+                        case Message.Accept accept -> {
                             acceptor.onAccept(from, accept);
                         """, """
                         proposer.onLeaderContact(from);
-                        if (message instanceof Message.Accept accept) {
+                        switch (message) {
+                        case Message.Accept accept -> {
                             for (io.consenso.spi.Entry entry : accept.entries()) {
                                 long slot = entry.index();
                                 if (!learner.knows(slot) && state.records().ballotAt(slot) <= entry.epoch()) {

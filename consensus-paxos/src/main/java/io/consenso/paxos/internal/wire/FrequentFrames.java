@@ -28,26 +28,33 @@ final class FrequentFrames {
     private FrequentFrames() {}
 
     static @Nullable Frame encode(Message message) {
-        if (message instanceof Message.Accept m) {
-            return m.entries().size() == 1 ? encodeAccept(m, m.entries().get(0)) : null;
-        } else if (message instanceof Message.Accepted m) {
-            return m.slots().size() == 1 ? encodeAccepted(m, m.slots().get(0)) : null;
-        } else if (message instanceof Message.Chosen m) {
-            return numbers(m.ballot(), Header.CHOSEN_FIELD_NUMBER, m.watermark(), 0, 0);
-        } else if (message instanceof Message.Heartbeat m) {
-            return numbers(m.ballot(), Header.HEARTBEAT_FIELD_NUMBER, m.watermark(), m.round(), 0);
-        } else if (message instanceof Message.HeartbeatReply m) {
-            return numbers(m.ballot(), Header.HEARTBEAT_REPLY_FIELD_NUMBER, m.round(), m.chosen(), m.last());
-        } else if (message instanceof Message.ReadIndexRequest m) {
-            return idAndNumbers(Ballot.ZERO, Header.READ_INDEX_REQUEST_FIELD_NUMBER, m.request(), 0, 0);
-        } else if (message instanceof Message.ReadIndexReply m) {
-            return idAndNumbers(Ballot.ZERO, Header.READ_INDEX_REPLY_FIELD_NUMBER, m.request(), m.index(), 0);
-        } else if (message instanceof Message.ReadProbe m) {
-            return idAndNumbers(Ballot.ZERO, Header.READ_PROBE_FIELD_NUMBER, m.probe(), 0, 0);
-        } else if (message instanceof Message.ReadProbeReply m) {
-            return idAndNumbers(Ballot.ZERO, Header.READ_PROBE_REPLY_FIELD_NUMBER, m.probe(), m.chosen(), m.last());
-        }
-        return null;
+        return switch (message) {
+            case Message.Accept m ->
+                m.entries().size() == 1 ? encodeAccept(m, m.entries().get(0)) : null;
+            case Message.Accepted m ->
+                m.slots().size() == 1 ? encodeAccepted(m, m.slots().get(0)) : null;
+            case Message.Chosen m -> numbers(m.ballot(), Header.CHOSEN_FIELD_NUMBER, m.watermark(), 0, 0);
+            case Message.Heartbeat m -> numbers(m.ballot(), Header.HEARTBEAT_FIELD_NUMBER, m.watermark(), m.round(), 0);
+            case Message.HeartbeatReply m ->
+                numbers(m.ballot(), Header.HEARTBEAT_REPLY_FIELD_NUMBER, m.round(), m.chosen(), m.last());
+            case Message.ReadIndexRequest m ->
+                idAndNumbers(Ballot.ZERO, Header.READ_INDEX_REQUEST_FIELD_NUMBER, m.request(), 0, 0);
+            case Message.ReadIndexReply m ->
+                idAndNumbers(Ballot.ZERO, Header.READ_INDEX_REPLY_FIELD_NUMBER, m.request(), m.index(), 0);
+            case Message.ReadProbe m -> idAndNumbers(Ballot.ZERO, Header.READ_PROBE_FIELD_NUMBER, m.probe(), 0, 0);
+            case Message.ReadProbeReply m ->
+                idAndNumbers(Ballot.ZERO, Header.READ_PROBE_REPLY_FIELD_NUMBER, m.probe(), m.chosen(), m.last());
+            case Message.Poll _,
+                    Message.PollReply _,
+                    Message.Prepare _,
+                    Message.Promise _,
+                    Message.Nack _,
+                    Message.TakeOver _,
+                    Message.LearnRequest _,
+                    Message.LearnReply _,
+                    Message.SnapshotOffer _,
+                    Message.ReadIndexRefused _ -> null;
+        };
     }
 
     private static @Nullable Frame encodeAccept(Message.Accept accept, Entry entry) {

@@ -29,103 +29,80 @@ final class HeaderWriter {
 
     static Header header(Message message) {
         Header.Builder header = Header.newBuilder();
-        if (message instanceof Message.Balloted balloted) {
-            header.setBallot(balloted.ballot());
-            writePhase2(header, balloted);
-        } else {
-            writeCatchUp(header, message);
+        switch (message) {
+            case Message.Balloted m -> writeBalloted(header, m);
+            case Message.LearnRequest m ->
+                header.setLearnRequest(LearnRequestBody.newBuilder()
+                        .setFirst(m.first())
+                        .setLast(m.last())
+                        .setHave(SlotLists.runs(m.have()))
+                        .setBytesMax(m.bytesMax()));
+            case Message.LearnReply m ->
+                header.setLearnReply(LearnReplyHeader.newBuilder()
+                        .setChosen(m.chosen())
+                        .setSame(SlotLists.runs(m.same()))
+                        .setEntries(EntryLists.ofAnyBallots(m.entries()))
+                        .setHasMore(m.hasMore()));
+            case Message.SnapshotOffer m -> header.setSnapshotOffer(offer(m));
+            case Message.ReadIndexRequest m ->
+                header.setReadIndexRequest(ReadIndexBody.newBuilder().setRequest(m.request()));
+            case Message.ReadIndexReply m ->
+                header.setReadIndexReply(
+                        ReadIndexReplyBody.newBuilder().setRequest(m.request()).setIndex(m.index()));
+            case Message.ReadIndexRefused m ->
+                header.setReadIndexRefused(ReadIndexBody.newBuilder().setRequest(m.request()));
+            case Message.ReadProbe m ->
+                header.setReadProbe(ReadProbeBody.newBuilder().setProbe(m.probe()));
+            case Message.ReadProbeReply m ->
+                header.setReadProbeReply(ReadProbeReplyBody.newBuilder()
+                        .setProbe(m.probe())
+                        .setChosen(m.chosen())
+                        .setLast(m.last()));
         }
         return header.build();
     }
 
-    private static void writePhase2(Header.Builder header, Message.Balloted message) {
-        if (message instanceof Message.Accept m) {
-            header.setAccept(AcceptHeader.newBuilder()
-                    .setWatermark(m.watermark())
-                    .setEntries(EntryLists.ofOneBallot(m.ballot(), m.entries())));
-        } else if (message instanceof Message.Accepted m) {
-            header.setAccepted(AcceptedBody.newBuilder().setChosen(m.chosen()).setSlots(SlotLists.slots(m.slots())));
-        } else if (message instanceof Message.Heartbeat m) {
-            header.setHeartbeat(
-                    HeartbeatBody.newBuilder().setWatermark(m.watermark()).setRound(m.round()));
-        } else if (message instanceof Message.HeartbeatReply m) {
-            header.setHeartbeatReply(HeartbeatReplyBody.newBuilder()
-                    .setRound(m.round())
-                    .setChosen(m.chosen())
-                    .setLast(m.last()));
-        } else if (message instanceof Message.Chosen m) {
-            header.setChosen(ChosenBody.newBuilder().setWatermark(m.watermark()));
-        } else if (message instanceof Message.TakeOver m) {
-            header.setTakeOver(
-                    TakeOverBody.newBuilder().setWatermark(m.watermark()).setLast(m.last()));
-        } else {
-            writeElection(header, message);
-        }
-    }
-
-    private static void writeElection(Header.Builder header, Message.Balloted message) {
-        if (message instanceof Message.Poll m) {
-            header.setPoll(PollBody.newBuilder().setAttempt(m.attempt()));
-        } else if (message instanceof Message.PollReply m) {
-            header.setPollReply(PollReplyBody.newBuilder()
-                    .setAttempt(m.attempt())
-                    .setGranted(m.granted())
-                    .setChosen(m.chosen()));
-        } else if (message instanceof Message.Prepare m) {
-            header.setPrepare(PrepareBody.newBuilder()
-                    .setFrom(m.from())
-                    .setPredecessor(m.predecessor().orElse(Ballot.ZERO)));
-        } else if (message instanceof Message.Promise m) {
-            header.setPromise(PromiseHeader.newBuilder()
-                    .setChosen(m.chosen())
-                    .setFirst(m.first())
-                    .setLast(m.last())
-                    .setRecords(EntryLists.ofAnyBallots(m.records()))
-                    .setFaulty(SlotLists.slots(m.faulty())));
-        } else if (message instanceof Message.Nack m) {
-            header.setNack(NackBody.newBuilder().setPromised(m.promised()).setChosen(m.chosen()));
-        } else {
-            throw new IllegalStateException("no header for " + message);
-        }
-    }
-
-    private static void writeCatchUp(Header.Builder header, Message message) {
-        if (message instanceof Message.LearnRequest m) {
-            header.setLearnRequest(LearnRequestBody.newBuilder()
-                    .setFirst(m.first())
-                    .setLast(m.last())
-                    .setHave(SlotLists.runs(m.have()))
-                    .setBytesMax(m.bytesMax()));
-        } else if (message instanceof Message.LearnReply m) {
-            header.setLearnReply(LearnReplyHeader.newBuilder()
-                    .setChosen(m.chosen())
-                    .setSame(SlotLists.runs(m.same()))
-                    .setEntries(EntryLists.ofAnyBallots(m.entries()))
-                    .setHasMore(m.hasMore()));
-        } else if (message instanceof Message.SnapshotOffer m) {
-            header.setSnapshotOffer(offer(m));
-        } else {
-            writeRead(header, message);
-        }
-    }
-
-    private static void writeRead(Header.Builder header, Message message) {
-        if (message instanceof Message.ReadIndexRequest m) {
-            header.setReadIndexRequest(ReadIndexBody.newBuilder().setRequest(m.request()));
-        } else if (message instanceof Message.ReadIndexReply m) {
-            header.setReadIndexReply(
-                    ReadIndexReplyBody.newBuilder().setRequest(m.request()).setIndex(m.index()));
-        } else if (message instanceof Message.ReadIndexRefused m) {
-            header.setReadIndexRefused(ReadIndexBody.newBuilder().setRequest(m.request()));
-        } else if (message instanceof Message.ReadProbe m) {
-            header.setReadProbe(ReadProbeBody.newBuilder().setProbe(m.probe()));
-        } else if (message instanceof Message.ReadProbeReply m) {
-            header.setReadProbeReply(ReadProbeReplyBody.newBuilder()
-                    .setProbe(m.probe())
-                    .setChosen(m.chosen())
-                    .setLast(m.last()));
-        } else {
-            throw new IllegalStateException("no header for " + message);
+    private static void writeBalloted(Header.Builder header, Message.Balloted message) {
+        header.setBallot(message.ballot());
+        switch (message) {
+            case Message.Accept m ->
+                header.setAccept(AcceptHeader.newBuilder()
+                        .setWatermark(m.watermark())
+                        .setEntries(EntryLists.ofOneBallot(m.ballot(), m.entries())));
+            case Message.Accepted m ->
+                header.setAccepted(
+                        AcceptedBody.newBuilder().setChosen(m.chosen()).setSlots(SlotLists.slots(m.slots())));
+            case Message.Heartbeat m ->
+                header.setHeartbeat(
+                        HeartbeatBody.newBuilder().setWatermark(m.watermark()).setRound(m.round()));
+            case Message.HeartbeatReply m ->
+                header.setHeartbeatReply(HeartbeatReplyBody.newBuilder()
+                        .setRound(m.round())
+                        .setChosen(m.chosen())
+                        .setLast(m.last()));
+            case Message.Chosen m -> header.setChosen(ChosenBody.newBuilder().setWatermark(m.watermark()));
+            case Message.TakeOver m ->
+                header.setTakeOver(
+                        TakeOverBody.newBuilder().setWatermark(m.watermark()).setLast(m.last()));
+            case Message.Poll m -> header.setPoll(PollBody.newBuilder().setAttempt(m.attempt()));
+            case Message.PollReply m ->
+                header.setPollReply(PollReplyBody.newBuilder()
+                        .setAttempt(m.attempt())
+                        .setGranted(m.granted())
+                        .setChosen(m.chosen()));
+            case Message.Prepare m ->
+                header.setPrepare(PrepareBody.newBuilder()
+                        .setFrom(m.from())
+                        .setPredecessor(m.predecessor().orElse(Ballot.ZERO)));
+            case Message.Promise m ->
+                header.setPromise(PromiseHeader.newBuilder()
+                        .setChosen(m.chosen())
+                        .setFirst(m.first())
+                        .setLast(m.last())
+                        .setRecords(EntryLists.ofAnyBallots(m.records()))
+                        .setFaulty(SlotLists.slots(m.faulty())));
+            case Message.Nack m ->
+                header.setNack(NackBody.newBuilder().setPromised(m.promised()).setChosen(m.chosen()));
         }
     }
 

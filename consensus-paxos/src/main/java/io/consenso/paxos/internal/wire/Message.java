@@ -15,11 +15,22 @@ import java.util.Optional;
 public sealed interface Message {
     /** Returns whether the receiver counts the senders of such messages. A refusal only tells what is chosen. */
     default boolean countsInQuorum() {
-        return (this instanceof PollReply reply && reply.granted())
-                || this instanceof Promise
-                || this instanceof Accepted
-                || this instanceof HeartbeatReply
-                || (this instanceof ReadProbeReply answer && answer.probe() >= 0);
+        return switch (this) {
+            case Accepted _, HeartbeatReply _, Promise _ -> true;
+            case PollReply reply -> reply.granted();
+            case ReadProbeReply answer -> answer.probe() >= 0;
+            case FromLeader _,
+                    Poll _,
+                    Prepare _,
+                    Nack _,
+                    LearnRequest _,
+                    LearnReply _,
+                    SnapshotOffer _,
+                    ReadIndexRequest _,
+                    ReadIndexReply _,
+                    ReadIndexRefused _,
+                    ReadProbe _ -> false;
+        };
     }
 
     /** A range of slots. Both ends are included. */

@@ -25,14 +25,27 @@ public final class PaxosCodec implements EngineFactory.Codec<Message> {
     }
 
     public static List<Entry> entries(Message message) {
-        if (message instanceof Message.Accept accept) {
-            return accept.entries();
-        } else if (message instanceof Message.Promise promise) {
-            return promise.records();
-        } else if (message instanceof Message.LearnReply reply) {
-            return reply.entries();
-        }
-        return List.of();
+        return switch (message) {
+            case Message.Accept accept -> accept.entries();
+            case Message.Promise promise -> promise.records();
+            case Message.LearnReply reply -> reply.entries();
+            case Message.Accepted _,
+                    Message.Chosen _,
+                    Message.Heartbeat _,
+                    Message.HeartbeatReply _,
+                    Message.Poll _,
+                    Message.PollReply _,
+                    Message.Prepare _,
+                    Message.Nack _,
+                    Message.TakeOver _,
+                    Message.LearnRequest _,
+                    Message.SnapshotOffer _,
+                    Message.ReadIndexRequest _,
+                    Message.ReadIndexReply _,
+                    Message.ReadIndexRefused _,
+                    Message.ReadProbe _,
+                    Message.ReadProbeReply _ -> List.of();
+        };
     }
 
     @Override
