@@ -6,6 +6,9 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.coordination.Process;
 import io.consenso.coordination.Send;
+import io.consenso.coordination.agreement.AgreementMessage.OralOrder;
+import io.consenso.coordination.agreement.AgreementMessage.Proposals;
+import io.consenso.coordination.agreement.AgreementMessage.SignedOrder;
 import io.consenso.coordination.agreement.AgreementMessage.Start;
 import io.consenso.coordination.agreement.RoundAlgorithm.Received;
 import java.util.ArrayList;
@@ -117,10 +120,9 @@ final class RoundProcess<V> implements Process<AgreementMessage> {
     @Override
     public List<Send<AgreementMessage>> receive(long nowNanos, PeerId from, AgreementMessage message) {
         List<Send<AgreementMessage>> sends = new ArrayList<>(advance(nowNanos));
-        if (message instanceof Start) {
-            sends.addAll(announce(nowNanos));
-        } else {
-            take(from, message);
+        switch (message) {
+            case Start _ -> sends.addAll(announce(nowNanos));
+            case Proposals _, OralOrder _, SignedOrder _ -> take(from, message);
         }
         sends.addAll(advance(nowNanos));
         return sends;

@@ -116,14 +116,10 @@ public record Rounds(Duration delayMax, Duration processingMax, double driftMax,
     }
 
     private double skewNanos() {
-        if (beginning instanceof OnProposal proposal) {
-            return delayMax.toNanos()
-                    + processingMax.toNanos()
-                    + 2.0 * driftMax * proposal.lead().toNanos();
-        } else if (beginning instanceof AtMoment fixed) {
+        return switch (beginning) {
+            case OnProposal(Duration lead) -> delayMax.toNanos() + processingMax.toNanos() + 2.0 * driftMax * lead.toNanos();
             // A wall clock has a resolution of one millisecond.
-            return (double) fixed.offsetMax().toNanos() + MILLISECOND;
-        }
-        throw new IllegalStateException("unknown beginning: " + beginning);
+            case AtMoment(_, Duration offsetMax) -> (double) offsetMax.toNanos() + MILLISECOND;
+        };
     }
 }

@@ -75,18 +75,13 @@ final class BullyElectionProcess implements ElectionProcess<BullyElectionMessage
 
     @Override
     public List<Send<BullyElectionMessage>> receive(long nowNanos, PeerId from, BullyElectionMessage message) {
-        if (message instanceof BullyElectionMessage.Election election) {
-            return onElection(nowNanos, from, election.epoch());
-        } else if (message instanceof BullyElectionMessage.Answer answer) {
-            return onAnswer(nowNanos, from, answer.epoch());
-        } else if (message instanceof BullyElectionMessage.Coordinator coordinator) {
-            return onLeader(nowNanos, from, coordinator.epoch());
-        } else if (message instanceof BullyElectionMessage.Heartbeat heartbeat) {
-            return onLeader(nowNanos, from, heartbeat.epoch());
-        } else if (message instanceof BullyElectionMessage.Resigned resigned) {
-            return onResigned(nowNanos, from, resigned.epoch());
-        }
-        throw new IllegalStateException("unknown message: " + message);
+        return switch (message) {
+            case BullyElectionMessage.Election(long sentEpoch) -> onElection(nowNanos, from, sentEpoch);
+            case BullyElectionMessage.Answer(long sentEpoch) -> onAnswer(nowNanos, from, sentEpoch);
+            case BullyElectionMessage.Coordinator(long sentEpoch) -> onLeader(nowNanos, from, sentEpoch);
+            case BullyElectionMessage.Heartbeat(long sentEpoch) -> onLeader(nowNanos, from, sentEpoch);
+            case BullyElectionMessage.Resigned(long sentEpoch) -> onResigned(nowNanos, from, sentEpoch);
+        };
     }
 
     @Override

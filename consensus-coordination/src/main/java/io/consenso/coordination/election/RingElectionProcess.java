@@ -60,14 +60,11 @@ final class RingElectionProcess implements ElectionProcess<RingElectionMessage> 
     @Override
     public List<Send<RingElectionMessage>> receive(long nowNanos, PeerId from, RingElectionMessage message) {
         detector.heard(from, nowNanos);
-        if (message instanceof RingElectionMessage.Election election) {
-            return onElection(nowNanos, election);
-        } else if (message instanceof RingElectionMessage.Elected elected) {
-            return onElected(nowNanos, elected);
-        } else if (message instanceof RingElectionMessage.Heartbeat heartbeat) {
-            return onHeartbeat(nowNanos, from, heartbeat);
-        }
-        throw new IllegalStateException("unknown message: " + message);
+        return switch (message) {
+            case RingElectionMessage.Election election -> onElection(nowNanos, election);
+            case RingElectionMessage.Elected elected -> onElected(nowNanos, elected);
+            case RingElectionMessage.Heartbeat heartbeat -> onHeartbeat(nowNanos, from, heartbeat);
+        };
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A member: a client and, on the server, also the server side. Messages between the two sides of the same member do not
@@ -82,39 +83,20 @@ final class CentralServerProcess implements MutexProcess<CentralServerMessage> {
         return outside;
     }
 
+    /** Ignores a message from or for the wrong server, because its sender has other options. */
     private List<Send<CentralServerMessage>> dispatch(long now, PeerId from, CentralServerMessage message) {
-        return from.equals(server) && isFromServer(message)
-                ? fromServer(now, message)
-                : granting.map(side -> toServer(now, side, from, message)).orElse(List.of());
+        boolean isFromServer = from.equals(server);
+        return switch (message) {
+            case CentralServerMessage.Queued queued -> isFromServer ? client.queued(now, queued) : List.of();
+            case CentralServerMessage.Granted granted -> isFromServer ? client.granted(now, granted) : List.of();
+            case CentralServerMessage.Recover recover -> isFromServer ? client.recover(now, recover) : List.of();
+            case CentralServerMessage.Request request -> asServer(side -> side.request(now, from, request));
+            case CentralServerMessage.Release release -> asServer(side -> side.release(now, from, release));
+            case CentralServerMessage.Report report -> asServer(side -> side.report(now, from, report));
+        };
     }
 
-    private static boolean isFromServer(CentralServerMessage message) {
-        return message instanceof CentralServerMessage.Queued
-                || message instanceof CentralServerMessage.Granted
-                || message instanceof CentralServerMessage.Recover;
-    }
-
-    private List<Send<CentralServerMessage>> fromServer(long now, CentralServerMessage message) {
-        if (message instanceof CentralServerMessage.Queued queued) {
-            return client.queued(now, queued);
-        } else if (message instanceof CentralServerMessage.Granted granted) {
-            return client.granted(now, granted);
-        } else if (message instanceof CentralServerMessage.Recover recover) {
-            return client.recover(now, recover);
-        }
-        throw new IllegalArgumentException("not a message of a server: " + message);
-    }
-
-    private static List<Send<CentralServerMessage>> toServer(
-            long now, CentralServer side, PeerId from, CentralServerMessage message) {
-        if (message instanceof CentralServerMessage.Request request) {
-            return side.request(now, from, request);
-        } else if (message instanceof CentralServerMessage.Release release) {
-            return side.release(now, from, release);
-        } else if (message instanceof CentralServerMessage.Report report) {
-            return side.report(now, from, report);
-        }
-        // The sender is not the server, so it has other options.
-        return List.of();
+    private List<Send<CentralServerMessage>> asServer(Function<CentralServer, List<Send<CentralServerMessage>>> step) {
+        return granting.map(step).orElse(List.of());
     }
 }

@@ -88,25 +88,22 @@ final class RicartAgrawalaProcess implements MutexProcess<RicartAgrawalaMessage>
     @Override
     public List<Send<RicartAgrawalaMessage>> receive(long now, PeerId from, RicartAgrawalaMessage message) {
         peers.heard(from, now);
-        if (message instanceof RicartAgrawalaMessage.Request request) {
-            return List.of(answer(now, from, request));
-        } else if (message instanceof RicartAgrawalaMessage.Reply reply) {
-            return permitted(now, from, reply);
-        } else if (message instanceof RicartAgrawalaMessage.Deferred notice) {
-            permissions(notice.resource(), notice.time()).ifPresent(each -> each.defer(from, now));
-            return List.of();
-        } else if (message instanceof RicartAgrawalaMessage.Join join) {
-            return joined(now, from, join);
-        } else if (message instanceof RicartAgrawalaMessage.Welcome welcome) {
-            return welcomed(now, from, welcome);
-        } else if (message instanceof RicartAgrawalaMessage.Alive) {
-            return List.of();
-        } else if (message instanceof RicartAgrawalaMessage.Leave leave) {
-            peers.left(from, leave.incarnation());
-            deferred.values().forEach(each -> each.remove(from));
-            return proceed(now);
-        }
-        throw new IllegalArgumentException("unknown message: " + message);
+        return switch (message) {
+            case RicartAgrawalaMessage.Request request -> List.of(answer(now, from, request));
+            case RicartAgrawalaMessage.Reply reply -> permitted(now, from, reply);
+            case RicartAgrawalaMessage.Deferred(long time, String resource) -> {
+                permissions(resource, time).ifPresent(each -> each.defer(from, now));
+                yield List.of();
+            }
+            case RicartAgrawalaMessage.Join join -> joined(now, from, join);
+            case RicartAgrawalaMessage.Welcome welcome -> welcomed(now, from, welcome);
+            case RicartAgrawalaMessage.Alive _ -> List.of();
+            case RicartAgrawalaMessage.Leave leave -> {
+                peers.left(from, leave.incarnation());
+                deferred.values().forEach(each -> each.remove(from));
+                yield proceed(now);
+            }
+        };
     }
 
     @Override

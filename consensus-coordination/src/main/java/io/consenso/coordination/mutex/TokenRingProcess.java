@@ -103,27 +103,29 @@ final class TokenRingProcess implements MutexProcess<TokenRingMessage> {
     @Override
     public List<Send<TokenRingMessage>> receive(long now, PeerId from, TokenRingMessage message) {
         ring.heard(from);
-        if (message instanceof Token token) {
-            return onToken(now, from, token);
-        } else if (message instanceof Election election) {
-            return onElection(now, from, election);
-        } else if (message instanceof Receipt receipt) {
-            unconfirmed.confirmed(receipt.serial());
-            return List.of();
-        } else if (message instanceof Join join) {
-            ring.joined(from, join.incarnation());
-            List<Send<TokenRingMessage>> sends = new ArrayList<>();
-            sends.add(new Send<>(from, new Welcome(join.incarnation(), incarnation, newest.number())));
-            // If the peer has restarted, it does not know the messages that were passed to it before.
-            sends.addAll(allNotPassed(now, unconfirmed.pollTo(from)));
-            return Collections.unmodifiableList(sends);
-        } else if (message instanceof Welcome welcome) {
-            return onWelcome(now, from, welcome);
-        } else if (message instanceof Leave leave) {
-            ring.left(from, leave.incarnation());
-            return allNotPassed(now, unconfirmed.pollTo(from));
-        }
-        throw new IllegalArgumentException("unknown message: " + message);
+        return switch (message) {
+            case Token token -> onToken(now, from, token);
+            case Election election -> onElection(now, from, election);
+            case Receipt receipt -> {
+                unconfirmed.confirmed(receipt.serial());
+                yield List.of();
+            }
+            case Join join -> onJoin(now, from, join);
+            case Welcome welcome -> onWelcome(now, from, welcome);
+            case Leave leave -> {
+                ring.left(from, leave.incarnation());
+                yield allNotPassed(now, unconfirmed.pollTo(from));
+            }
+        };
+    }
+
+    private List<Send<TokenRingMessage>> onJoin(long now, PeerId from, Join join) {
+        ring.joined(from, join.incarnation());
+        List<Send<TokenRingMessage>> sends = new ArrayList<>();
+        sends.add(new Send<>(from, new Welcome(join.incarnation(), incarnation, newest.number())));
+        // If the peer has restarted, it does not know the messages that were passed to it before.
+        sends.addAll(allNotPassed(now, unconfirmed.pollTo(from)));
+        return Collections.unmodifiableList(sends);
     }
 
     @Override

@@ -86,30 +86,26 @@ public final class RecordCodec<M extends Message> implements EngineFactory.Codec
     }
 
     private static void write(CodedOutputStream out, Object value) throws IOException {
-        if (value instanceof Long number) {
-            out.writeUInt64NoTag(number);
-        } else if (value instanceof Integer number) {
-            out.writeUInt32NoTag(number);
-        } else if (value instanceof Boolean flag) {
-            out.writeBoolNoTag(flag);
-        } else if (value instanceof Enum<?> constant) {
-            out.writeUInt32NoTag(constants(constant.getDeclaringClass()).indexOf(constant));
-        } else if (value instanceof String text) {
-            out.writeStringNoTag(text);
-        } else if (value instanceof Bytes bytes) {
-            out.writeByteArrayNoTag(bytes.toArray());
-        } else if (value instanceof Optional<?> optional) {
-            writeAll(out, optional.stream().toList());
-        } else if (value instanceof List<?> list) {
-            writeAll(out, list);
-        } else if (value instanceof Map<?, ?> map) {
-            writeAll(out, List.copyOf(map.keySet()));
-            for (Object each : map.values()) {
-                write(out, each);
+        switch (value) {
+            case Long number -> out.writeUInt64NoTag(number);
+            case Integer number -> out.writeUInt32NoTag(number);
+            case Boolean flag -> out.writeBoolNoTag(flag);
+            case Enum<?> constant ->
+                out.writeUInt32NoTag(constants(constant.getDeclaringClass()).indexOf(constant));
+            case String text -> out.writeStringNoTag(text);
+            case Bytes bytes -> out.writeByteArrayNoTag(bytes.toArray());
+            case Optional<?> optional -> writeAll(out, optional.stream().toList());
+            case List<?> list -> writeAll(out, list);
+            case Map<?, ?> map -> {
+                writeAll(out, List.copyOf(map.keySet()));
+                for (Object each : map.values()) {
+                    write(out, each);
+                }
             }
-        } else {
-            for (Object component : RecordType.of(value.getClass()).values(value)) {
-                write(out, component);
+            default -> {
+                for (Object component : RecordType.of(value.getClass()).values(value)) {
+                    write(out, component);
+                }
             }
         }
     }

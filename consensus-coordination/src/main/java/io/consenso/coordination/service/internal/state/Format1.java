@@ -54,7 +54,8 @@ public final class Format1 {
             case ENTER, LEAVE -> true;
             // The field has another wire type in format 1, so it is absent.
             case EXPIRE -> command.getExpire().getClient() == 0;
-            default -> queues.holders.containsKey(client(session));
+            case KEEP_ALIVE, CHANGE_COUNTER, CHANGE_ENTRY, COMMAND_NOT_SET ->
+                queues.holders.containsKey(client(session));
         };
     }
 
@@ -71,7 +72,7 @@ public final class Format1 {
         return switch (command.getCommandCase()) {
             case ENTER -> enter(command.getEnter(), session, queues);
             case LEAVE -> leave(SingleLeave.parseFrom(command.getLeave().toByteString()), queues);
-            default -> command;
+            case KEEP_ALIVE, EXPIRE, CHANGE_COUNTER, CHANGE_ENTRY, COMMAND_NOT_SET -> command;
         };
     }
 
