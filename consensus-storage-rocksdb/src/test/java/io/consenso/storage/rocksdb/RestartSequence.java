@@ -43,7 +43,7 @@ final class RestartSequence {
     /** @param test the Maven test selection that reproduces a failure, with its seed */
     RestartSequence(FaultyDisk disk, Path root, long seed, String test) throws IOException {
         this.disk = disk;
-        replay = "mvn -Dquick -pl consensus-storage-rocksdb -am test -Dtest=" + test;
+        replay = "./mvnw -pl consensus-storage-rocksdb -am package -Dtest=" + test;
         this.seed = seed;
         directory = Files.createDirectories(root.resolve("storage" + seed)).toRealPath();
     }

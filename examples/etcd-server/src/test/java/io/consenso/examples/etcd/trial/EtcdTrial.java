@@ -61,7 +61,7 @@ final class EtcdTrial {
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
                         "seed " + seed + " fails " + e.getMessage()
-                                + "\nrepeat: mvn test -Dquick -pl examples/etcd-server -am -Dtest='EtcdTrialTest#"
+                                + "\nrepeat: ./mvnw package -pl examples/etcd-server -am -Dtest='EtcdTrialTest#"
                                 + engine.word() + "' -Dconsenso.seed=" + seed + "\nfaults: " + trial.schedule.text(),
                         e);
             }
