@@ -24,7 +24,6 @@ import java.util.function.LongConsumer;
  * futures. A header has only the revision. Thread-safe.
  */
 public final class Etcd {
-
     private final Replica replica;
     private final TypedGroup<Message, Bytes, Message, Bytes> group;
 
@@ -46,12 +45,13 @@ public final class Etcd {
         } catch (ConsensusException.Rejected e) {
             return CompletableFuture.failedFuture(e);
         }
-        if (request instanceof RangeRequest range) {
-            return read(range.getSerializable(), responseBytes, reads -> reads.range(range));
-        } else if (request instanceof TxnRequest txn && Requests.onlyReads(txn)) {
-            return read(Requests.isSerializable(txn), responseBytes, reads -> reads.transaction(txn));
-        }
-        return group.propose(request);
+        return switch (request) {
+            case RangeRequest range -> read(range.getSerializable(), responseBytes, reads -> reads.range(range));
+            case TxnRequest txn
+            when Requests.onlyReads(txn) ->
+                read(Requests.isSerializable(txn), responseBytes, reads -> reads.transaction(txn));
+            default -> group.propose(request);
+        };
     }
 
     /** Reads a view, which is linearizable unless it may be old. */

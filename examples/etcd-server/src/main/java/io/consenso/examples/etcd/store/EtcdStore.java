@@ -112,26 +112,29 @@ public class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Bytes>
     }
 
     private static Message answer(Message request, Revision command, CommandContext<Message, Bytes> context) {
-        if (request instanceof PutRequest put) {
-            return command.put(put);
-        } else if (request instanceof TxnRequest transaction) {
-            return Transaction.answer(command, transaction);
-        } else if (request instanceof DeleteRangeRequest delete) {
-            return command.delete(delete);
-        } else if (request instanceof LeaseKeepAliveRequest renewal) {
-            return Leases.renew(command, renewal.getID(), context);
-        } else if (request instanceof LeaseGrantRequest grant) {
-            return Leases.grant(command, grant, context);
-        } else if (request instanceof LeaseRevokeRequest revocation) {
-            return Leases.revoke(command, revocation.getID(), context);
-        } else if (request instanceof CompactionRequest compaction) {
-            return command.compact(compaction.getRevision());
-        } else if (request instanceof Member member) {
-            command.writes.put(Layout.MEMBERS, member.getName(), member);
-        } else if (Chores.work(command)) {
-            scheduleChore(context);
-        }
-        return Empty.getDefaultInstance();
+        return switch (request) {
+            case PutRequest put -> command.put(put);
+            case TxnRequest transaction -> Transaction.answer(command, transaction);
+            case DeleteRangeRequest delete -> command.delete(delete);
+            case LeaseKeepAliveRequest renewal -> Leases.renew(command, renewal.getID(), context);
+            case LeaseGrantRequest grant -> Leases.grant(command, grant, context);
+            case LeaseRevokeRequest revocation -> Leases.revoke(command, revocation.getID(), context);
+            case CompactionRequest compaction -> command.compact(compaction.getRevision());
+            case Member member -> {
+                command.writes.put(Layout.MEMBERS, member.getName(), member);
+                yield Empty.getDefaultInstance();
+            }
+            case Chore _ -> {
+                if (Chores.work(command)) {
+                    scheduleChore(context);
+                }
+                yield Empty.getDefaultInstance();
+            }
+            // The generated messages of etcd have no sealed supertype. The codec decodes only those above.
+            default ->
+                throw new IllegalArgumentException(
+                        "not a command: " + request.getClass().getName());
+        };
     }
 
     private static void scheduleChore(CommandContext<Message, Bytes> context) {

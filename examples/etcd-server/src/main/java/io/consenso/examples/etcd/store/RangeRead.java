@@ -115,7 +115,7 @@ final class RangeRead {
                 Comparator.comparingLong(found -> found.row().version().getCreateRevision());
             case MOD -> Comparator.comparingLong(found -> found.row().version().getRevision());
             case VALUE -> Comparator.comparing(Found::value, KeyRange.ORDER);
-            default -> byKey;
+            case KEY, UNRECOGNIZED -> byKey;
         };
         boolean isDescending = request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
         return (isDescending ? ascending.reversed() : ascending).thenComparing(byKey);

@@ -46,17 +46,21 @@ public final class Requests {
     }
 
     private static void requireValidOperation(Message request) {
-        if (request instanceof PutRequest put) {
-            EtcdError.EMPTY_KEY.throwIf(put.getKey().isEmpty());
-            EtcdError.VALUE_PROVIDED.throwIf(
-                    put.getIgnoreValue() && !put.getValue().isEmpty());
-            EtcdError.LEASE_PROVIDED.throwIf(put.getIgnoreLease() && put.getLease() != 0);
-        } else if (request instanceof RangeRequest range) {
-            EtcdError.EMPTY_KEY.throwIf(range.getKey().isEmpty());
-            EtcdError.INVALID_SORT.throwIf(range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
-                    || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED);
-        } else if (request instanceof DeleteRangeRequest delete) {
-            EtcdError.EMPTY_KEY.throwIf(delete.getKey().isEmpty());
+        switch (request) {
+            case PutRequest put -> {
+                EtcdError.EMPTY_KEY.throwIf(put.getKey().isEmpty());
+                EtcdError.VALUE_PROVIDED.throwIf(
+                        put.getIgnoreValue() && !put.getValue().isEmpty());
+                EtcdError.LEASE_PROVIDED.throwIf(put.getIgnoreLease() && put.getLease() != 0);
+            }
+            case RangeRequest range -> {
+                EtcdError.EMPTY_KEY.throwIf(range.getKey().isEmpty());
+                EtcdError.INVALID_SORT.throwIf(range.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
+                        || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED);
+            }
+            case DeleteRangeRequest delete ->
+                EtcdError.EMPTY_KEY.throwIf(delete.getKey().isEmpty());
+            default -> {}
         }
     }
 

@@ -100,7 +100,7 @@ record Transaction(boolean succeeded, List<RequestOp> operations, List<Transacti
             case CREATE -> Long.compare(version.getCreateRevision(), compare.getCreateRevision());
             case MOD -> Long.compare(version.getRevision(), compare.getModRevision());
             case VALUE -> KeyRange.ORDER.compare(keys.value(row), compare.getValue());
-            default ->
+            case UNRECOGNIZED ->
                 compare.getTargetValue() == LEASE ? Long.compare(version.getLease(), NewerFields.lease(compare)) : 0;
         };
         return switch (compare.getResult()) {
@@ -108,7 +108,7 @@ record Transaction(boolean succeeded, List<RequestOp> operations, List<Transacti
             case GREATER -> sign > 0;
             case LESS -> sign < 0;
             case NOT_EQUAL -> sign != 0;
-            default -> true;
+            case UNRECOGNIZED -> true;
         };
     }
 }
