@@ -428,6 +428,9 @@ class RocksStateMachineTest {
             public void schedule(String name, long atMillis, Bytes command) {}
 
             @Override
+            public void scheduleLease(String name, long leaseMillis, Bytes timed) {}
+
+            @Override
             public boolean cancel(String name) {
                 return false;
             }

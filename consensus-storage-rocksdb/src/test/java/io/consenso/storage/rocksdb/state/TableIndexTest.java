@@ -284,6 +284,9 @@ class TableIndexTest {
             public void schedule(String name, long atMillis, Bytes timed) {}
 
             @Override
+            public void scheduleLease(String name, long leaseMillis, Bytes timed) {}
+
+            @Override
             public boolean cancel(String name) {
                 return false;
             }
