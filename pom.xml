@@ -646,6 +646,26 @@
 
   <profiles>
     <profile>
+      <!-- Generated code is compiled against the runtime of its compiler. Against a later one, javac can choose overloads
+           that the runtime of a Spring Boot application lacks. The flatten plugin lets no profile override a managed
+           version, so other users get protobuf.version. lab/check environments and new-project check both cases. -->
+      <id>generated-code</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/protobuf</exists>
+        </file>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+            <version>${protoc.version}</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+    <profile>
       <!-- -Dpeers: also other consensus libraries, which lab/bench throughput compares with Consenso. -->
       <id>peers</id>
       <activation>
