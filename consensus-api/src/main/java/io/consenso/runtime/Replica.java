@@ -648,18 +648,6 @@ public final class Replica implements GroupCalls, AutoCloseable {
             return this;
         }
 
-        /**
-         * Lets this voter ask the leader for {@link GroupAdmin#replaceStorage} if it starts with an empty storage, and
-         * the group knows another one. The other voters must be able to decide without it, unless there is only one.
-         *
-         * @deprecated Start the replica with {@code Autopilot.start}, or call {@link GroupAdmin#replaceStorage}.
-         * @hidden
-         */
-        @Deprecated
-        public Builder replaceLostStorage(boolean lost) {
-            settings.replaceLostStorage = lost;
-            return this;
-        }
 
         /** @deprecated Use {@link Node#replica}. Default: {@code default}. */
         @Deprecated

@@ -30,7 +30,6 @@ final class ReplicaSettings {
     boolean hasDefaultVoters;
     Collection<PeerId> witnesses = List.of();
     Set<PeerId> formWithout = Set.of();
-    boolean replaceLostStorage;
     boolean joins;
     boolean mayFound;
     ReplicaOptions options = ReplicaOptions.defaults();
@@ -96,7 +95,7 @@ final class ReplicaSettings {
                 options.postponesSnapshots());
         Version version = setup.kind().supported(options);
         return new ReplicaContext(
-                node.resources(), group, options, implied, version, formWithout, replaceLostStorage, listeners);
+                node.resources(), group, options, implied, version, formWithout, listeners);
     }
 
     private static void requireMajority(Membership membership, Set<PeerId> missing) {

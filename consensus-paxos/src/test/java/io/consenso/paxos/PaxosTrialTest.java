@@ -47,7 +47,7 @@ final class PaxosTrialTest extends TrialContract {
         FaultSchedule schedule = FaultSchedule.parse(
                 "0.329s one-way n1+n2 0.843s; 1.787s slow-disk n3 0.272s =169; 2.266s rot-vote n1 0.206s;"
                         + " 2.409s reset n2+n3; 2.485731s partition n3 1s");
-        // If the members cannot change, disks are replaced with replaceLostStorage.
+        // If the members cannot change, disks are replaced with replaceStorage.
         Trial<?> trial = trial().faults(options -> options.withoutKinds(Set.of(FaultKind.LEAVE)));
 
         Campaign.Outcome outcome =

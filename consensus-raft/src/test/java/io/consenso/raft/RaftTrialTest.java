@@ -34,7 +34,7 @@ final class RaftTrialTest extends TrialContract {
         FaultSchedule schedule = FaultSchedule.parse(
                 "0.216403s crash n3 0.005s; 11.731242s rot-entry n1 0.497788s =745;"
                         + " 16.009008s star n1 1.225671s; 16.253108s rot-entry n1 0.450045s =255; 16.878439s crash n2 3.122561s");
-        // If the members cannot change, disks are replaced with replaceLostStorage.
+        // If the members cannot change, disks are replaced with replaceStorage.
         Trial<?> trial = trial().faults(options -> options.withoutKinds(Set.of(FaultKind.LEAVE)));
 
         Campaign.Outcome outcome =

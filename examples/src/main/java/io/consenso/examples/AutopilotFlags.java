@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /** The flags that turn the autopilot of a node on. */
 @NullUnmarked // picocli fills the fields
 public final class AutopilotFlags {
-    private static final List<String> REPLACED = List.of("--join", "--form-without", "--replace-lost-storage");
+    private static final List<String> REPLACED = List.of("--join", "--form-without");
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;

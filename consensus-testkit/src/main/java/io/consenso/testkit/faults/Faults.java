@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A fault that finds nothing to break, such as a power failure of a node that is down, is skipped. So is damage to
  * disks that a group need not survive. If the schedule contains {@link FaultKind#LEAVE}, or the group has a witness, a node
  * with a damaged disk is removed from the group and joins it with an empty disk. Then the damaged disks are a minority of
- * all voters that decide or were requested. Otherwise the node starts with an empty disk and {@code replaceLostStorage}, and
+ * all voters that decide or were requested. Otherwise the node starts with an empty disk for {@code replaceStorage}, and
  * the undamaged disks always form both quorums. No disk is damaged before every node has a vote. Damage that a
  * snapshot can replace counts in the same way, but the replica must repair it by itself, and must not halt.
  */

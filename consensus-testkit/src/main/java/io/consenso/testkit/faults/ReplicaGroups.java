@@ -29,7 +29,7 @@ final class ReplicaGroups implements FaultTarget {
     private final SimulatedCluster<?> first;
     private final Procedures procedures;
     private final RandomGenerator random;
-    private final LostStorageOption option;
+    private final ReplacedDisks replaced;
 
     /** One for each group; none if the members never change. */
     private final List<MembershipOperator> operators;
@@ -41,7 +41,7 @@ final class ReplicaGroups implements FaultTarget {
 
     /** What the operator does. */
     enum Procedures {
-        /** Never changes the members, and replaces disks with {@code replaceLostStorage}. For one group only. */
+        /** Keeps all nodes in the group, and replaces disks with {@code replaceStorage}. For one group only. */
         FIXED_MEMBERS,
         /** Removes a node that leaves or has a damaged disk, and adds it again. */
         REMOVAL,
@@ -54,7 +54,7 @@ final class ReplicaGroups implements FaultTarget {
         this.procedures = procedures;
         first = groups.get(0);
         random = first.simulation().random("operator");
-        option = new LostStorageOption(first);
+        replaced = new ReplacedDisks(first);
         operators = procedures == Procedures.FIXED_MEMBERS
                 ? List.of()
                 : groups.stream().map(MembershipOperator::new).toList();
@@ -101,13 +101,13 @@ final class ReplicaGroups implements FaultTarget {
     @Override
     public boolean mayLoseDisk(PeerId peer) {
         return operators.isEmpty()
-                ? option.mayLoseDisk(peer)
+                ? replaced.mayLoseDisk(peer)
                 : operators.stream().allMatch(operator -> operator.mayLoseDisk(peer));
     }
 
     @Override
     public void diskDamaged(PeerId peer) {
-        option.diskDamaged(peer);
+        replaced.diskDamaged(peer);
         operators.forEach(operator -> operator.diskDamaged(peer));
         // Only a group that exists can remove a node.
         leavesFirst.put(peer, (procedures != Procedures.ALL || random.nextBoolean()) && hasJoined(peer));
@@ -115,7 +115,7 @@ final class ReplicaGroups implements FaultTarget {
 
     @Override
     public void diskRepaired(PeerId peer) {
-        option.diskRepaired(peer);
+        replaced.diskRepaired(peer);
         operators.forEach(operator -> operator.diskRepaired(peer));
     }
 
@@ -182,7 +182,7 @@ final class ReplicaGroups implements FaultTarget {
     @Override
     public boolean hasRecovered(PeerId peer) {
         return operators.isEmpty()
-                ? option.hasRecovered(peer)
+                ? replaced.hasRecovered(peer)
                 : operators.stream().noneMatch(operator -> operator.isInRepair(peer));
     }
 
@@ -208,7 +208,7 @@ final class ReplicaGroups implements FaultTarget {
 
     @Override
     public boolean areAllMembers() {
-        return operators.isEmpty() ? option.isDone() : operators.stream().allMatch(MembershipOperator::areAllMembers);
+        return operators.isEmpty() ? replaced.isDone() : operators.stream().allMatch(MembershipOperator::areAllMembers);
     }
 
     @Override

@@ -94,7 +94,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         this.newMachine = newMachine;
         this.voters = peer -> peers();
         nodes().forEach(SimulatedNode::setInCluster);
-        peers().forEach(peer -> program(peer, false));
+        peers().forEach(peer -> programReplica(peer));
     }
 
     /** Creates replicas named n1, n2 and so on. They begin at {@link #start()}. */
@@ -325,9 +325,13 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         return replica(peer).orElseThrow(() -> isDown(peer)).status();
     }
 
-    /** Restarts the member with an empty disk and {@code replaceLostStorage}, also at later starts. */
+    /**
+     * Restarts the member with an empty disk. Then calls {@code replaceStorage} on the leader, as an operator does, until
+     * the group counts the new disk. That needs a leader, so it waits while the other voters are no majority.
+     */
     public void replaceDisk(PeerId peer) {
-        startEmpty(peer, true);
+        loseDisk(peer);
+        new DiskReplacement(this, peer).begin();
     }
 
     /**
@@ -336,26 +340,22 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
      */
     public void joinWithEmptyDisk(PeerId peer) {
         joining.add(peer);
-        startEmpty(peer, false);
+        loseDisk(peer);
     }
 
     /** Restarts the member with an empty disk without telling it, as when a directory is not mounted. */
     public void loseDisk(PeerId peer) {
-        startEmpty(peer, false);
-    }
-
-    private void startEmpty(PeerId peer, boolean replaceLostStorage) {
         SimulatedNode node = node(peer);
         node.crash();
         diskReplaced.accept(peer);
         node.disk().wipe();
-        program(peer, replaceLostStorage);
+        programReplica(peer);
         node.restart();
     }
 
-    /** Stops setting {@code replaceLostStorage} for this member from its next start on. */
-    public void forgetReplacement(PeerId peer) {
-        program(peer, false);
+    /** Lets the member run its replica again from its next start on, after its node has run another program. */
+    public void programReplica(PeerId peer) {
+        program(peer, this::boot);
     }
 
     /** Returns why members halted or did not start, including members that were restarted since. */
@@ -463,14 +463,11 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         return text.toString();
     }
 
-    private void program(PeerId peer, boolean replaceLostStorage) {
-        program(peer, node -> boot(node, replaceLostStorage));
-    }
 
-    private Optional<Replica> boot(SimulatedNode node, boolean replaceLostStorage) {
+    private Optional<Replica> boot(SimulatedNode node) {
         S machine = newMachine.apply(node.peer());
         try {
-            Replica replica = start(node, TimedMachine.of(node, closesMachines, machine), replaceLostStorage);
+            Replica replica = start(node, TimedMachine.of(node, closesMachines, machine));
             machines.put(node.peer(), machine);
             return Optional.of(replica);
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
@@ -480,8 +477,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         }
     }
 
-    @SuppressWarnings("deprecation") // the deprecated way to replace a disk is tested, too
-    private Replica start(SimulatedNode node, ReplicatedState machine, boolean replaceLostStorage) throws IOException {
+    private Replica start(SimulatedNode node, ReplicatedState machine) throws IOException {
         boolean joins = joining.contains(node.peer()) || wanted.isPresent();
         boolean hasOtherVoters = isMisconfigured(node, MemberSetup.Kind.OTHER_VOTERS)
                 && !joins
@@ -504,7 +500,6 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
                 .engine(hasOtherSettings ? wrongEngine.orElseThrow() : engines.apply(node.peer()))
                 .stateMachine(machine)
                 .options(options.apply(node.peer()))
-                .replaceLostStorage(replaceLostStorage)
                 .listener(new HaltListener(node.peer()));
         if (joins) {
             builder.join();

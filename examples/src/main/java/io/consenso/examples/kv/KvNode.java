@@ -75,7 +75,6 @@ final class KvNode implements Closeable {
      * @param storage the options of the storage
      * @param formWithout the nodes that a new cluster does not wait for
      * @param witnesses the nodes that vote but store no data
-     * @param replaceLostStorage whether the node may start with an empty directory after its data was lost
      * @param join whether the node joins an existing cluster, with only its own address among the peers
      * @param isSwitched whether standard input can cut the node off from the others
      * @param node the limits of the node; its Redis clients get half of the connections
@@ -94,7 +93,6 @@ final class KvNode implements Closeable {
             RocksOptions storage,
             List<String> formWithout,
             List<String> witnesses,
-            boolean replaceLostStorage,
             boolean join,
             boolean isSwitched,
             NodeOptions node,
@@ -118,7 +116,6 @@ final class KvNode implements Closeable {
                 RocksOptions storage,
                 List<String> formWithout,
                 List<String> witnesses,
-                boolean replaceLostStorage,
                 boolean join,
                 boolean isSwitched) {
             this(
@@ -132,7 +129,6 @@ final class KvNode implements Closeable {
                     storage,
                     formWithout,
                     witnesses,
-                    replaceLostStorage,
                     join,
                     isSwitched,
                     NodeOptions.defaults(),
@@ -192,7 +188,6 @@ final class KvNode implements Closeable {
         }
     }
 
-    @SuppressWarnings("deprecation") // for --replace-lost-storage
     private static Replica.Builder replica(Node node, Settings settings) {
         Replica.Builder builder = node.replica(GROUP);
         if (settings.join()) {
@@ -206,8 +201,7 @@ final class KvNode implements Closeable {
                         .map(PeerId::of)
                         // The autopilot asks each other node whether it is a witness.
                         .filter(id -> settings.autopilot().isEmpty() || id.equals(node.self()))
-                        .toList())
-                .replaceLostStorage(settings.replaceLostStorage());
+                        .toList());
     }
 
     static NettyOptions.Builder network(String id, String peers, @Nullable Path tls) {

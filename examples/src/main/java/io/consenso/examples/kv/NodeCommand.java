@@ -120,12 +120,6 @@ final class NodeCommand implements Callable<Integer> {
     private List<String> witnesses = List.of();
 
     @Option(
-            names = "--replace-lost-storage",
-            description = "Deprecated: use --members, or 'consenso replace-disk'. "
-                    + "Asks the leader to replace this node's lost disk.")
-    private boolean replaceLostStorage;
-
-    @Option(
             names = "--join",
             description = "Join an existing cluster; 'consenso add' adds this node. --peers names only this node.")
     private boolean join;
@@ -207,7 +201,6 @@ final class NodeCommand implements Callable<Integer> {
                 storage.build(),
                 ids(formWithout),
                 ids(witnesses),
-                replaceLostStorage,
                 join,
                 isSwitched,
                 nodeOptions(),

@@ -21,8 +21,7 @@ import picocli.CommandLine.Spec;
 final class PartitionFlags {
     private static final List<String> DEPENDENT =
             List.of("--copies", "--zone", "--move-from-silent-node-after", "--drain-timeout", "--announce");
-    private static final List<String> OF_ONE_GROUP =
-            List.of("--join", "--form-without", "--witnesses", "--replace-lost-storage");
+    private static final List<String> OF_ONE_GROUP = List.of("--join", "--form-without", "--witnesses");
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;

@@ -115,7 +115,6 @@ final class ClusterNodes implements AutoCloseable {
                 usual.storage(),
                 usual.formWithout(),
                 usual.witnesses(),
-                usual.replaceLostStorage(),
                 usual.join(),
                 usual.isSwitched(),
                 usual.node(),

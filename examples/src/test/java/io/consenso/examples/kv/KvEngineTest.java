@@ -166,9 +166,7 @@ class KvEngineTest {
                 KvNode.storage().build(),
                 List.of(),
                 List.of(),
-                false,
-                false,
-                false);
+                false, false);
     }
 
     private static int freePort() {

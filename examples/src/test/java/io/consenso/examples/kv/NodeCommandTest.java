@@ -112,7 +112,7 @@ class NodeCommandTest {
 
     @Test
     void flagsThatContradictTheMembersAreRefused() {
-        for (String flag : List.of("--join", "--replace-lost-storage", "--form-without=b")) {
+        for (String flag : List.of("--join", "--form-without=b")) {
             assertThatThrownBy(() -> settings("--members=a=one:1", flag))
                     .hasMessageStartingWith(flag.replace("=b", "") + " contradicts --members");
         }

@@ -82,9 +82,7 @@ class RedisComparisonTest {
                 KvNode.storage().fsync(false).build(),
                 List.of(),
                 List.of(),
-                false,
-                false,
-                false));
+                false, false));
         long deadline = System.nanoTime() + 60_000_000_000L;
         while (!RespClient.exchange(port, "CONFIG SET maxmemory 0\n").equals("+OK\r\n")) {
             assertThat(deadline - System.nanoTime())

@@ -133,19 +133,8 @@ final class Availability {
         History history = group.history();
         return !history.founders().contains(peer)
                 || history.events().progress(peer).isPresent()
-                || (history.founders()
-                                .without(reachable.without(group.disks().rejoined()))
-                                .isEmpty()
-                        && !awaitsOutsider(reachable));
-    }
-
-    /** While no founder is in the group, one with {@code replaceLostStorage} waits for each node that may have the data. */
-    private boolean awaitsOutsider(Nodes reachable) {
-        List<PeerId> founders = group.history().founders().peers();
-        return !explored.subject().script().nodes().without(reachable).isEmpty()
-                && founders.stream().noneMatch(peer -> CountedStorages.isInGroup(group.cluster(), peer))
-                && founders.stream()
-                        .filter(explored.hitBy(Condition.Kind.CONFIRM)::contains)
-                        .anyMatch(group.disks().confirmed()::contains);
+                || history.founders()
+                        .without(reachable.without(group.disks().rejoined()))
+                        .isEmpty();
     }
 }

@@ -43,9 +43,6 @@ final class LostDisks {
         if (mustJoin || how == Condition.Kind.REJOIN) {
             rejoined = rejoined.with(Nodes.of(peer));
             cluster.joinWithEmptyDisk(peer);
-        } else if (how == Condition.Kind.CONFIRM) {
-            confirmed = confirmed.with(Nodes.of(peer));
-            cluster.replaceDisk(peer);
         } else {
             cluster.loseDisk(peer);
         }

@@ -27,7 +27,7 @@ final class RecoveryTool {
         var unused = node.call(() -> CompletableFuture.completedFuture(continueAlone(node, engine)))
                 .thenAccept(report -> cluster.simulation().after(Duration.ZERO, () -> {
                     node.kill();
-                    cluster.forgetReplacement(peer);
+                    cluster.programReplica(peer);
                     ended.complete(report);
                 }));
         return ended;

@@ -26,7 +26,6 @@
  * <ul>
  *   <li>A voter does not count for the majority if its disk is empty, or if it is a late founder whose storage the
  *       others do not know yet. A damaged voter counts only if it is the only one and all voters run with their disks.
- *   <li>Until a founder is in the group, an empty founder with {@code replaceLostStorage} waits for all other nodes.
  *   <li>With a witness and several faults, the group must serve only if all voters with data are available.
  *   <li>A script need not complete if no majority exists without a damaged replica. Without autopilots, it need not
  *       complete after a fault has emptied a disk.
@@ -46,8 +45,8 @@
  *   <li>Availability, under the faults that stay to the end. Some replica must serve if a majority of each set of
  *       voters that may decide runs, can write and is connected without loss.
  *   <li>Recovery, after all faults. If such a majority exists, every voter that has its disk serves, and the script
- *       completes. Unless another change is in progress, the group replaces each disk of {@code confirm} and {@code
- *       replace}. Autopilots without a majority say so in their advice.
+ *       completes. Unless another change is in progress, the group replaces each disk of {@code replace}.
+ *       Autopilots without a majority say so in their advice.
  *   <li>Timers and events, in a sixth of the cases. No timer fires early or twice, and subscribers get every event once
  *       and in order. If the group serves in the end, all timers fire and the subscribers catch up.
  * </ul>

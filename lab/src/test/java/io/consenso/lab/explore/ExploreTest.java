@@ -99,16 +99,13 @@ class ExploreTest {
     }
 
     @Test
-    void eachWayToReplaceADiskEndsWithItsVote() {
+    void theReplacementOfADiskEndsWithItsVote() {
         Subject subject = new Subject(Script.named("hand-over"), Protocol.RAFT, false);
-        for (String loss : List.of("confirm:n3@1", "replace:n3@1")) {
-            Run.Outcome outcome = Run.of(Case.parse(subject, 0, loss + " late:n2@0-"));
+        Run.Outcome outcome = Run.of(Case.parse(subject, 0, "replace:n3@1 late:n2@0-"));
 
-            assertThat(outcome.violation()).isEmpty();
-            assertThat(String.join("\n", outcome.phases()))
-                    .as(loss)
-                    .containsSubsequence("[n1, n2] committed", "[n1, n2, n3] committed");
-        }
+        assertThat(outcome.violation()).isEmpty();
+        assertThat(String.join("\n", outcome.phases()))
+                .containsSubsequence("[n1, n2] committed", "[n1, n2, n3] committed");
     }
 
     @TestFactory

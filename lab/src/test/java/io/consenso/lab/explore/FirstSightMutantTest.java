@@ -120,8 +120,7 @@ class FirstSightMutantTest {
                 withoutTheCheck(),
                 Search.class,
                 onBothEngines(
-                        "late+stay " + LOSS + ".*(replace|confirm):n[12]@",
-                        "late-join+stay " + LOSS + ".*(empty|rejoin):n3@"));
+                        "late+stay " + LOSS + ".*replace:n[12]@", "late-join+stay " + LOSS + ".*(empty|rejoin):n3@"));
     }
 
     /** This way needs a partition and an election before it loses a command, so few cases of its family do. */

@@ -113,7 +113,7 @@ class SpaceTest {
         Map.of(
                         "lost-disk", "down:n2@0-6 lose:Append:n1/n2,n4@4- rejoin:n3@6 down:n1@9-",
                         "split-disk", FirstSightMutantTest.SplitCase.FAULTS,
-                        "returning-disk", "confirm:n3@2 down:n2@2-9 return:n3@9")
+                        "returning-disk", "replace:n3@2 down:n2@2-9 return:n3@9")
                 .forEach((name, text) -> {
                     Family family = space.family(name);
                     Set<Fault> wanted = Set.copyOf(Case.parse(subject, 0, text).faults());

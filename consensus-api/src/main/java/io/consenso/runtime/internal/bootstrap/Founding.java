@@ -148,13 +148,9 @@ final class Founding {
         } else if (isExplained || knowsFounderInGroup()) {
             return Optional.empty();
         } else if (!inquiry.members().isEmpty()) {
-            String text = "does not found the group, because it exists on " + inquiry.members()
+            return Optional.of(Advice.fault("does not found the group, because it exists on " + inquiry.members()
                     + ". Run consenso replace-disk " + self + ", or add it if it is no member any more. If they have"
-                    + " no leader, "
-                    + (context.replaceLostStorage()
-                            ? "start " + self + " with a new, empty directory, and with join as well"
-                            : "run consenso recover");
-            return Optional.of(context.replaceLostStorage() ? Advice.expected(text) : Advice.fault(text));
+                    + " no leader, run consenso recover"));
         } else if (isReplaced) {
             return Optional.of(Advice.fault(
                             "does not found the group, because it was founded with another storage of " + self
@@ -168,11 +164,6 @@ final class Founding {
                     Advice.expected(
                             "waits for all voters to form the group; no reply yet from " + silentFounders
                                     + ". If one of them has never run and cannot be started, start all others with the same formWithout"));
-        } else if (context.replaceLostStorage() && !inquiry.toAsk().isEmpty()) {
-            return Optional.of(Advice.expected(
-                    "does not found the group, because it replaces a lost storage, and " + inquiry.toAsk()
-                            + " may have the data. Start them. To found a new group, start " + self
-                            + " without replaceLostStorage"));
         }
         return Optional.empty();
     }

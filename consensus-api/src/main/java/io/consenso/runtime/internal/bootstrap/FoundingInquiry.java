@@ -24,8 +24,7 @@ import java.util.TreeSet;
  *
  * <p>A process that stays silent may never have been started, or may not run this group at all. So the founder waits only
  * for a few rounds of questions, and {@link SecondGroupGuard} covers the case that the silence was misleading. Rounds are
- * counted, and not seconds, so that a pause of this process does not end the wait. A founder with
- * {@code replaceLostStorage} has been told that the group exists, so silence never lets it found.
+ * counted, and not seconds, so that a pause of this process does not end the wait.
  */
 final class FoundingInquiry {
     /** With the pauses of {@link JoinHandshake}, these rounds and the last wait take 2 s. */
@@ -45,7 +44,6 @@ final class FoundingInquiry {
     private final Set<PeerId> outside = new TreeSet<>();
     private final Set<PeerId> members = new TreeSet<>();
     private final Backoff backoff = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
-    private final boolean mayTimeOut;
 
     /** A contact needs no time to connect. So it gets only one round if all would outlast the first request. */
     private final int contactRounds;
@@ -58,7 +56,6 @@ final class FoundingInquiry {
     FoundingInquiry(ReplicaContext context, GroupSetup<?> setup, StoredState stored) {
         boolean isEmpty =
                 !stored.isMember() && !stored.isRestored() && stored.engine().isEmpty();
-        mayTimeOut = !context.replaceLostStorage();
         contactRounds = context.options().requestTimeout().toSeconds() < 4 ? 1 : ROUNDS;
         this.stored = stored;
         transport = context.transport();
@@ -110,7 +107,7 @@ final class FoundingInquiry {
 
     /** Counts a round of questions. */
     void onRound(long nowNanos) {
-        if (roundsLeft > 0 && --roundsLeft == 0 && mayTimeOut) {
+        if (roundsLeft > 0 && --roundsLeft == 0) {
             endsAtNanos = nowNanos + LAST_WAIT_NANOS;
         }
     }

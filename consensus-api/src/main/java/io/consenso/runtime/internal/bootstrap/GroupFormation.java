@@ -171,19 +171,12 @@ public final class GroupFormation {
             handshakes.confirm(hello);
         }
         proceed();
-        if (hello.isAnswer() && hello.isOfMember()) {
-            mismatches.onAnswer();
-        }
         return true;
     }
 
     private void onHelloAsMember(Hello hello) {
         PeerId from = hello.from();
         joinHandshake.onHello(hello);
-        if (hello.isInvitation() && hello.header().hasPlace() && !peers.isListed()) {
-            stored.setPlace(Places.after(stored.place(), hello.header().getPlace()));
-            joinHandshake.restartHellos();
-        }
         if (idUpgrade.onHello(hello)) {
             mismatches.membersChanged();
             joinHandshake.restartHellos();
@@ -264,7 +257,7 @@ public final class GroupFormation {
         founding.onRefusal(report);
     }
 
-    public Handshakes handshakes() {
+    Handshakes handshakes() {
         return handshakes;
     }
 

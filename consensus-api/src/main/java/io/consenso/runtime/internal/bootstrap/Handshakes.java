@@ -13,7 +13,6 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Introduction;
-import io.consenso.runtime.proto.Place;
 import io.consenso.spi.Frame;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +27,7 @@ import org.slf4j.Logger;
  * Writes the hellos of this replica and the replies to those of its peers, and compares the groups that they name.
  * Loop lane only.
  */
-public final class Handshakes {
+final class Handshakes {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.member.Introductions");
 
     private final ReplicaContext context;
@@ -57,17 +56,8 @@ public final class Handshakes {
     }
 
     /** Sends a hello. If this replica is a member, a number other than 0 makes the hello an invitation. */
-    void hello(PeerId peer, long storageId, long number, Optional<Place> invitedTo) {
-        Introduction.Builder hello = introduction().setInvitation(number);
-        invitedTo.ifPresent(hello::setPlace);
-        frames.sendTo(storageId, peer, Envelope.Kind.HELLO, frame(hello));
-    }
-
-    public void forwardReplacementRequest(PeerId leader, PeerId voter, Place place) {
-        frames.send(
-                leader,
-                Envelope.Kind.HELLO,
-                frame(introduction().setWishOf(voter.value()).setPlace(place)));
+    void hello(PeerId peer, long storageId, long number) {
+        frames.sendTo(storageId, peer, Envelope.Kind.HELLO, frame(introduction().setInvitation(number)));
     }
 
     /** Answers after the next write. */
@@ -102,15 +92,6 @@ public final class Handshakes {
         frames.sendTo(hello.storageId(), hello.from(), Envelope.Kind.CONFIG_MISMATCH, frame(report));
     }
 
-    /**
-     * Returns whether this storage wants the leader to replace the lost one. It keeps asking while it has a stored
-     * place, because the entry that adds it may still be overwritten.
-     */
-    boolean asksForReplacement() {
-        return context.replaceLostStorage()
-                && (!stored.peers().isListed() || stored.place().isPresent());
-    }
-
     /** Reports a peer of another group as a health problem. Logs one warning per peer. */
     void ignore(PeerId peer, String reason) {
         context.problems().report(HealthProblems.Kind.OTHER_GROUP, peer, reason);
@@ -129,11 +110,9 @@ public final class Handshakes {
                 .setMembershipIndex(stored.peers().membershipIndex())
                 .setGroupId(context.identity().groupId())
                 .setRecord(stored.record().encode())
-                .setReplaces(asksForReplacement())
                 .putAllAddresses(addresses.toSend());
         context.formWithout().stream().sorted().map(PeerId::value).forEach(introduction::addFormWithout);
         group().ifPresent(introduction::setGroup);
-        stored.place().filter(place -> asksForReplacement()).ifPresent(introduction::setPlace);
         return introduction;
     }
 

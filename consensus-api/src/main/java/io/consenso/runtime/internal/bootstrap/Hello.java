@@ -8,7 +8,6 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Introduction;
 import io.consenso.spi.MalformedFrameException;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -16,7 +15,6 @@ import java.util.stream.Collectors;
  * A received frame of the handshake, with its sender: a hello, an answer or a refusal.
  *
  * @param record the founding record of the sender; empty if the sender {@linkplain #lacksRecord has sent none}
- * @param forwardedFor the voter whose request for a replacement the sender passes on
  */
 public record Hello(
         PeerId from,
@@ -24,8 +22,7 @@ public record Hello(
         Envelope.Kind kind,
         Introduction header,
         FoundingRecord record,
-        Set<PeerId> formWithout,
-        Optional<PeerId> forwardedFor) {
+        Set<PeerId> formWithout) {
     public static Hello parse(PeerId from, Envelope envelope) throws MalformedFrameException {
         Introduction header =
                 Headers.parse(envelope.content(), Introduction.parser()).header();
@@ -38,10 +35,7 @@ public record Hello(
                     FoundingRecord.of(
                             header.getRecord().getStoragesList(),
                             header.getRecord().getStage()),
-                    header.getFormWithoutList().stream().map(PeerId::of).collect(Collectors.toSet()),
-                    Optional.of(header.getWishOf())
-                            .filter(name -> !name.isEmpty())
-                            .map(PeerId::of));
+                    header.getFormWithoutList().stream().map(PeerId::of).collect(Collectors.toSet()));
         } catch (IllegalArgumentException e) {
             throw new MalformedFrameException("an introduction has an invalid peer id: " + e.getMessage());
         }
@@ -75,10 +69,5 @@ public record Hello(
     /** Returns the random number that matches an answer with its hello. */
     public long number() {
         return header.getInvitation();
-    }
-
-    /** Returns whether the sender was started with {@code replaceLostStorage}, and its storage does not count yet. */
-    public boolean asksForReplacement() {
-        return header.getReplaces() || (kind == Envelope.Kind.STORAGE_REPLACED && !isOfMember());
     }
 }

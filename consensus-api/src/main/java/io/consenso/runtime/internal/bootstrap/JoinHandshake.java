@@ -3,7 +3,6 @@
 package io.consenso.runtime.internal.bootstrap;
 
 import io.consenso.ForeignText;
-import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.internal.advice.WaitLog;
 import io.consenso.runtime.internal.core.log.StoredState;
@@ -12,12 +11,10 @@ import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.proto.Place;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,19 +42,13 @@ public final class JoinHandshake {
     /** The pauses between the hellos to a peer whose frames this replica does not accept. */
     private final Map<PeerId, Backoff> unknownPeers = new HashMap<>();
 
-    /**
-     * The members that have sent a hello while this replica waits for the replacement of its storage. It asks them too,
-     * because all founders may have left the group.
-     */
-    private final Set<PeerId> helloSenders = new TreeSet<>();
-
     private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
     private final WaitLog waits;
     private volatile boolean isComplete;
     private long helloAtNanos = LoopTask.NEVER;
 
     /** @param number distinguishes the answer from a late answer of the peer's former storage */
-    private record Invitation(long number, Optional<Place> place, OptionalLong answer) {}
+    private record Invitation(long number, OptionalLong answer) {}
 
     JoinHandshake(
             ReplicaContext context,
@@ -78,15 +69,15 @@ public final class JoinHandshake {
     }
 
     /** Lets a process enter the group, and asks for its storage id. */
-    public void invite(PeerId peer, Membership members) {
-        invited.put(peer, new Invitation(newNumber(), Places.offeredTo(peer, members), OptionalLong.empty()));
+    public void invite(PeerId peer) {
+        invited.put(peer, new Invitation(newNumber(), OptionalLong.empty()));
         restartHellos();
     }
 
     /** Invites the sender once, unless it is invited already. */
     public void inviteOnce(Hello asker) {
         if (!isInvited(asker.from())) {
-            handshakes.hello(asker.from(), asker.storageId(), newNumber(), Optional.empty());
+            handshakes.hello(asker.from(), asker.storageId(), newNumber());
         }
     }
 
@@ -100,14 +91,11 @@ public final class JoinHandshake {
 
     /** Records the answer to an invitation. Repeats the invitation at once if the process has only now started. */
     void onHello(Hello hello) {
-        if (hello.isOfMember() && handshakes.asksForReplacement() && helloSenders.add(hello.from())) {
-            restartHellos();
-        }
         Invitation open = invited.get(hello.from());
         if (open == null) {
             return;
         } else if (hello.isAnswer() && hello.isOfMember() && hello.number() == open.number) {
-            invited.put(hello.from(), new Invitation(open.number, open.place, OptionalLong.of(hello.storageId())));
+            invited.put(hello.from(), new Invitation(open.number, OptionalLong.of(hello.storageId())));
         } else if (!hello.isAnswer() && open.answer.isEmpty()) {
             heardUnknown(hello.from(), hello.storageId());
         }
@@ -205,10 +193,6 @@ public final class JoinHandshake {
         Set<PeerId> peers = new TreeSet<>(invited.keySet());
         if (stored.isMember()) {
             peers.addAll(stored.peers().names());
-            if (!handshakes.asksForReplacement()) {
-                helloSenders.clear();
-            }
-            peers.addAll(helloSenders);
         } else {
             founders.members().ifPresent(members -> peers.addAll(members.voters()));
             peers.addAll(founding.inquiry().toAsk());
@@ -221,10 +205,7 @@ public final class JoinHandshake {
         if (isInvited(peer)) {
             return answerOf(peer).isEmpty();
         }
-        return !stored.isMember()
-                || addresses.needsReplyOf(peer)
-                || idUpgrade.awaits(peer)
-                || (handshakes.asksForReplacement() && stored.place().isPresent());
+        return !stored.isMember() || addresses.needsReplyOf(peer) || idUpgrade.awaits(peer);
     }
 
     /** Reports a wait only after several seconds, because processes never start at the same moment. */
@@ -243,9 +224,9 @@ public final class JoinHandshake {
     void sendHello(PeerId peer, long storageId) {
         Invitation open = invited.get(peer);
         if (open != null) {
-            handshakes.hello(peer, storageId, open.number, open.place);
+            handshakes.hello(peer, storageId, open.number);
         } else {
-            handshakes.hello(peer, storageId, stored.isMember() ? 0 : founding.numberFor(peer), Optional.empty());
+            handshakes.hello(peer, storageId, stored.isMember() ? 0 : founding.numberFor(peer));
         }
     }
 }

@@ -108,25 +108,9 @@ public final class StorageMismatches {
         advice = Optional.of(mismatchAdvice());
         // An autopilot replaces the storage by itself.
         if (!setup.mayFound()) {
-            Advice wait = handshakes.asksForReplacement()
-                    ? Advice.expected(replacementAdvice())
-                    : Advice.fault("waits, because " + mismatchAdvice());
+            Advice wait = Advice.fault("waits, because " + mismatchAdvice());
             waits.update(Optional.of(wait), context.host().nanoTime());
         }
-    }
-
-    /** Call it when a member of the group has answered. */
-    void onAnswer() {
-        if (handshakes.asksForReplacement()) {
-            advice = Optional.of(replacementAdvice());
-        }
-    }
-
-    private String replacementAdvice() {
-        return "waits until the leader has replaced the lost storage of " + context.self()
-                + ". If this lasts, see the log of the leader, or the health of the other voters. If " + context.self()
-                + " is no member any more, add it again. If no leader is elected because a majority is lost for good,"
-                + " run consenso recover, which can lose commands";
     }
 
     /** Call it when the members or the record have changed. */

@@ -9,7 +9,6 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.bootstrap.Bootstrap;
 import io.consenso.runtime.internal.bootstrap.GroupFormation;
-import io.consenso.runtime.internal.bootstrap.Hello;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
@@ -19,27 +18,19 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.version.VersionAgreement;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
-/** Passes changes of the members to the engine: those that are requested, missing storage ids, and replaced disks. */
+/** Passes changes of the members to the engine: those that are requested, and missing storage ids. */
 public final class MembershipChanges extends LoopTask {
     private final CurrentEngine<?> current;
     private final MembershipRequests changes;
     private final StorageIdProposal storageIds;
-    private final DiskReplacementRequests replacements;
 
-    /**
-     * Creates the task.
-     *
-     * @param takeOver begins to make this replica the only member, and returns whether it could
-     */
     public MembershipChanges(
             TaskContext loop,
             ReplicaLog log,
             CurrentEngine<?> current,
             Bootstrap bootstrap,
-            VersionAgreement versions,
-            BooleanSupplier takeOver) {
+            VersionAgreement versions) {
         super(loop);
         this.current = current;
         ReplicaContext context = loop.context();
@@ -49,8 +40,7 @@ public final class MembershipChanges extends LoopTask {
         changes = new MembershipRequests(
                 context, stored, formation.joinHandshake(), protocol, versions, loop.appliedState()::version);
         storageIds = new StorageIdProposal(stored.peers(), formation, versions, loop.appliedState()::version);
-        replacements = new DiskReplacementRequests(context, protocol, log, formation, this::change, takeOver);
-        bootstrap.onHello(this::onHello);
+        bootstrap.onHello(hello -> storageIds.onHello(hello, loop.progress()));
     }
 
     /** Changes the members of the group; {@link MembershipRequests.Request} describes the parameters. Any thread. */
@@ -71,11 +61,6 @@ public final class MembershipChanges extends LoopTask {
         return !changes.isIdle();
     }
 
-    private void onHello(Hello hello) {
-        storageIds.onHello(hello, loop.progress());
-        replacements.onHello(hello, loop.progress(), changes.isSubmitted());
-    }
-
     @Override
     protected State state() {
         return changes.isIdle() && storageIds.isIdle() ? State.IDLE : State.BUSY;
@@ -90,7 +75,6 @@ public final class MembershipChanges extends LoopTask {
     protected void afterProposals(long nowNanos) {
         Progress progress = loop.progress();
         boolean knowsVersion = loop.appliedState().hasAppliedInheritedLog();
-        replacements.proceed(progress, changes.isSubmitted());
         if (isRequested()) {
             // A change invites processes, needs fresh reports of the versions, and runs at full speed.
             loop.activateAll();

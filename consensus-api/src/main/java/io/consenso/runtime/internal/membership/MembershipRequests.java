@@ -193,7 +193,7 @@ final class MembershipRequests {
             request.withdrawAddresses = offerAddresses(request, progress.membership());
             request.invited = added(request, progress);
             request.returning.ifPresent(request.invited::add);
-            request.invited.forEach(peer -> joinHandshake.invite(peer, progress.membership()));
+            request.invited.forEach(peer -> joinHandshake.invite(peer));
             // A voter may have failed a moment ago.
             versions.forgetReports();
         } catch (IllegalArgumentException e) {
@@ -229,7 +229,7 @@ final class MembershipRequests {
         for (PeerId peer : request.invited) {
             if (!joinHandshake.isInvited(peer)
                     || (silent.contains(peer) && joinHandshake.answerOf(peer).isPresent())) {
-                joinHandshake.invite(peer, progress.membership());
+                joinHandshake.invite(peer);
             }
         }
     }

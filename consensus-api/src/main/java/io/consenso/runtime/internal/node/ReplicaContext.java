@@ -29,7 +29,6 @@ public final class ReplicaContext {
     private final ImpliedOptions implied;
     private final Version version;
     private final Set<PeerId> formWithout;
-    private final boolean replaceLostStorage;
     private final Callbacks callbacks;
     private final KnownIdentity identity = new KnownIdentity();
     private final HealthProblems problems;
@@ -54,7 +53,6 @@ public final class ReplicaContext {
             ImpliedOptions implied,
             Version version,
             Set<PeerId> formWithout,
-            boolean replaceLostStorage,
             List<ReplicaListener> listeners) {
         this.node = node;
         this.group = group;
@@ -62,7 +60,6 @@ public final class ReplicaContext {
         this.implied = implied;
         this.version = version;
         this.formWithout = formWithout;
-        this.replaceLostStorage = replaceLostStorage;
         host = new ReplicaHost(node.host());
         callbacks = new Callbacks(name(), host, listeners);
         problems = new HealthProblems(host);
@@ -92,10 +89,6 @@ public final class ReplicaContext {
 
     public Set<PeerId> formWithout() {
         return formWithout;
-    }
-
-    public boolean replaceLostStorage() {
-        return replaceLostStorage;
     }
 
     public Callbacks callbacks() {

@@ -6,19 +6,16 @@ import io.consenso.ForeignText;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
-import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.StateRestore;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.EntryKind;
-import io.consenso.runtime.internal.core.loop.IdleEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotNeed;
-import io.consenso.spi.Log;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
@@ -28,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Suspends the engine for a {@link Repair} or a {@link Takeover}, and starts a new one afterwards. It also helps peers
+ * Suspends the engine for a {@link Repair} or a {@link LogDrop}, and starts a new one afterwards. It also helps peers
  * that repair their data.
  *
  * @param <M> the engine's message type
@@ -125,32 +122,13 @@ public final class Repairs<M> extends LoopTask {
         repair = begun;
     }
 
-    /**
-     * Begins to make this replica the only member, under its own storage id. The engine must have been polled since its
-     * last input. Returns false if that is not possible at the moment.
-     *
-     * @throws UnsupportedOperationException if the engine cannot continue alone
-     */
-    public boolean takeOver() {
-        if (current.get() instanceof IdleEngine || !findSnapshot()) {
-            return current.get() instanceof Takeover;
-        }
-        EngineFactory.Boot boot = current.boot(log.tail());
-        Log.Batch change =
-                loop.setup().engine().continueAlone(boot, log.stored().storageId());
-        current.suspend(new Takeover<>(log, change, loop.progress(), boot.nowNanos()));
-        return true;
-    }
-
     /** Selects the newest snapshot for the next engine, unless it is damaged or still being restored. */
-    private boolean findSnapshot() {
+    private void findSnapshot() {
         Optional<SnapshotMeta> newest = snapshots.store().latest().map(SnapshotStore.Stored::meta);
         long index = newest.map(SnapshotMeta::index).orElse(0L);
-        boolean isUsable = log.tail().floor().index() <= index && index <= current.handedToApply();
-        if (isUsable) {
+        if (log.tail().floor().index() <= index && index <= current.handedToApply()) {
             current.setRestored(newest);
         }
-        return isUsable;
     }
 
     /** The substitute of the engine sets its own timer. */
@@ -171,7 +149,7 @@ public final class Repairs<M> extends LoopTask {
             apply.proceed();
             repair = null;
             current.resume();
-        } else if (current.get() instanceof Takeover<M> takeover && takeover.isFinished()) {
+        } else if (current.get() instanceof LogDrop<M> drop && drop.isFinished()) {
             findSnapshot();
             current.resume();
             // The state machine is ahead of the snapshot.

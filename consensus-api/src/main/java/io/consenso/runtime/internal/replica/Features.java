@@ -178,7 +178,7 @@ final class Features {
             repairs = new Repairs<>(loop, loop.log(), current, apply, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
             var versions = new VersionAgreement(context, loop.peers(), isFounding);
-            members = new MembershipChanges(loop, loop.log(), current, bootstrap, versions, repairs::takeOver);
+            members = new MembershipChanges(loop, loop.log(), current, bootstrap, versions);
             versionProposals = new VersionProposals(
                     loop,
                     stored,

@@ -33,8 +33,6 @@ public record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
         EMPTY(false),
         /** As {@link #EMPTY}, but the replica starts with {@code join}. */
         REJOIN(false),
-        /** As {@link #EMPTY}, but the replica starts with {@code replaceLostStorage}. */
-        CONFIRM(false),
         /** As {@link #EMPTY}, and the operator calls {@code replaceStorage}. */
         REPLACE(false),
         /** The replica starts again with the disk that it had before its last one. */
@@ -53,7 +51,7 @@ public record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
         LOSE(true);
 
         /** The ways to lose a disk. */
-        public static final List<Kind> LOSSES = List.of(EMPTY, REJOIN, CONFIRM, REPLACE);
+        public static final List<Kind> LOSSES = List.of(EMPTY, REJOIN, REPLACE);
 
         /** Whether the condition holds for whole phases. The others happen when a phase begins. */
         public final boolean lasts;

@@ -16,7 +16,6 @@ import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.JdkRecord;
 import io.consenso.runtime.proto.Opponent;
 import io.consenso.runtime.proto.OverruledReply;
-import io.consenso.runtime.proto.Place;
 import io.consenso.runtime.proto.RecordStage;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.runtime.proto.Verdict;
@@ -49,7 +48,6 @@ public final class StoredState {
     private Optional<GroupConfig> founding;
     private Optional<Membership> founders;
     private FoundingRecord record;
-    private Optional<Place> place;
 
     private Optional<Verdict> verdict;
     private List<Opponent> opponents;
@@ -91,7 +89,6 @@ public final class StoredState {
             founding = state.hasFounding() ? Optional.of(state.getFounding()) : Optional.empty();
             founders = group.map(GroupSetup::foundersOf);
             record = decodeRecord(state, self, this.storageId);
-            place = state.hasPlace() ? Optional.of(state.getPlace()) : Optional.empty();
             verdict = state.hasVerdict() ? Optional.of(state.getVerdict()) : Optional.empty();
             opponents = state.getOpponentsList();
             overruled = state.getOverruledList();
@@ -179,17 +176,6 @@ public final class StoredState {
         record = revised;
         peers.refresh();
         changed = true;
-    }
-
-    /** Returns the place that the group has promised to this storage, until it has it. */
-    public Optional<Place> place() {
-        return place;
-    }
-
-    /** Stored with the next write. */
-    public void setPlace(Optional<Place> promised) {
-        changed |= !place.equals(promised);
-        place = promised;
     }
 
     /** Returns how a majority has outvoted this replica, until it agrees again or has another state. */
@@ -386,9 +372,6 @@ public final class StoredState {
             }
         }
         peers.onMembers(members);
-        if (peers.isListed() && members.isVoter(self)) {
-            setPlace(Optional.empty());
-        }
     }
 
     /**
@@ -468,7 +451,6 @@ public final class StoredState {
         RuntimeState.Builder state = RuntimeState.newBuilder();
         state.setEngineName(engineName);
         encodeRecord(state);
-        place.ifPresent(state::setPlace);
         verdict.ifPresent(state::setVerdict);
         state.addAllOpponents(opponents);
         state.addAllOverruled(overruled);

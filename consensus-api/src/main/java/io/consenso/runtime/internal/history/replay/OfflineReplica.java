@@ -110,7 +110,7 @@ final class OfflineReplica implements Closeable {
         var setup = new GroupSetup<>(Optional.empty(), Set.of(), false, nothing, replication.style());
         var implied = new ReplicaContext.ImpliedOptions(true, Long.MAX_VALUE, false, true);
         Version version = setup.kind().supported(OPTIONS);
-        var context = new ReplicaContext(node, group, OPTIONS, implied, version, Set.of(), false, List.of());
+        var context = new ReplicaContext(node, group, OPTIONS, implied, version, Set.of(), List.of());
         var stored = new StoredState(Optional.empty(), SELF, files.storageId(), nothing.name());
         var tail = new LogTail(log, 0, UNLIMITED, node.cachedBytes());
         return new ReplicaLoop<>(context, setup, replication, new ReplicaLog(context, stored, tail));

@@ -18,7 +18,7 @@ import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard;
 import io.consenso.runtime.internal.outcome.divergence.Seals;
-import io.consenso.runtime.internal.repair.Takeover;
+import io.consenso.runtime.internal.repair.LogDrop;
 import io.consenso.runtime.internal.snapshot.SnapshotDemand;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
@@ -186,7 +186,7 @@ public final class RestoredLog extends LoopTask {
     /** {@code Repairs} ends the takeover after its write, and selects the snapshot for the first engine. */
     private void drop(SnapshotMeta snapshot, long nowNanos) {
         var change = new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(snapshot.position()));
-        current.suspend(new Takeover<>(replicaLog, change, loop.progress(), nowNanos));
+        current.suspend(new LogDrop<>(replicaLog, change, loop.progress(), nowNanos));
         isDropping = true;
     }
 }

@@ -12,7 +12,7 @@
  *       with {@code join}.
  * </ul>
  *
- * <p>The operator replaces a disk with {@code replaceLostStorage}, with {@code replaceStorage}, or by a removal and an
+ * <p>The operator replaces a disk with {@code replaceStorage}, or by a removal and an
  * addition. Sometimes the lost disk returns in place of the new one, or {@code wiped-disk} mounts an earlier disk of
  * the node.
  *

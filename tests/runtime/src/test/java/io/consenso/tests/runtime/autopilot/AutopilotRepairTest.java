@@ -265,7 +265,7 @@ class AutopilotRepairTest extends PilotedTest {
                 }),
                 SOON);
         survivor.crash();
-        cluster.forgetReplacement(survivor.peer());
+        cluster.programReplica(survivor.peer());
     }
 
     @Test

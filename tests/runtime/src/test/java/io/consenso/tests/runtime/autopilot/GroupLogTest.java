@@ -8,7 +8,6 @@ import io.consenso.PeerId;
 import io.consenso.tests.runtime.fixture.OperatorLog;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,16 +24,30 @@ class GroupLogTest extends PilotedTest {
     void ordinaryEventsWithFixedVoters() throws IOException {
         prepare(3, 1);
         cluster.nodes().forEach(node -> node.kill());
-        approveEvents("voters", cluster::replaceDisk);
+        PeerId lost = approveEvents("voters");
+
+        // Without an autopilot, a lost disk needs the operator, so it is no ordinary event.
+        cluster.replaceDisk(lost);
+        settle();
+        assertThat(log.take())
+                .filteredOn(line -> !line.startsWith("INFO "))
+                .singleElement()
+                .asString()
+                .contains("WARN default/" + lost, "run consenso replace-disk");
     }
 
     @Test
     void ordinaryEventsWithAnAutopilot() throws IOException {
         piloted(3, 1, 1, 2, 3);
-        approveEvents("autopilot", cluster::loseDisk);
+        PeerId lost = approveEvents("autopilot");
+
+        cluster.loseDisk(lost);
+        settle();
+        log.approve("autopilot-disk-replacement");
     }
 
-    private void approveEvents(String kind, Consumer<PeerId> replaceDisk) throws IOException {
+    /** Returns the former leader, which is down. */
+    private PeerId approveEvents(String kind) throws IOException {
         for (int number = 1; number <= 3; number++) {
             boot(number);
             run(40_000);
@@ -58,10 +71,7 @@ class GroupLogTest extends PilotedTest {
         assertThat(log.approve(kind + "-fail-over"))
                 .filteredOn(line -> line.contains(leader() + " leads the group"))
                 .hasSize(2);
-
-        replaceDisk.accept(lost);
-        settle();
-        log.approve(kind + "-disk-replacement");
+        return lost;
     }
 
     private void settle() {

@@ -235,7 +235,7 @@ class RecoveryAdviceTest extends SitesTest {
                 }),
                 LONG);
         node.crash();
-        cluster.forgetReplacement(peer);
+        cluster.programReplica(peer);
         return report;
     }
 }

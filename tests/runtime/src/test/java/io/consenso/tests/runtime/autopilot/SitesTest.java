@@ -106,7 +106,7 @@ abstract class SitesTest extends PilotedTest {
                 }),
                 LONG);
         node.crash();
-        cluster.forgetReplacement(n(4));
+        cluster.programReplica(n(4));
         want(SECOND, SECOND, Set.of());
         boot(4);
         wipe(5, 6);

@@ -198,7 +198,7 @@ class RemedyTest extends BuildsTest {
                 }),
                 SOON);
         node.crash();
-        cluster.forgetReplacement(peer);
+        cluster.programReplica(peer);
         restart(List.of(peer), Build.FIRST, 1);
     }
 

@@ -240,7 +240,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
                 }),
                 SOON);
         node.crash();
-        cluster.forgetReplacement(first);
+        cluster.programReplica(first);
         cluster.restart(first);
 
         assertContinuesWith(first, cluster.peer(3));

@@ -184,18 +184,6 @@ class AdoptionTest extends ReplicaTest {
         assertThat(cluster.halted().get(N1)).hasMessageContaining("has begun to form a group with [n2, n3]");
     }
 
-    @Test
-    void oneOfTwoVotersReturnsWithANewDiskOnceTheOtherIsUpgraded() {
-        stopWithNotes(2, 1, (self, note) -> Optional.of(note));
-
-        cluster.replaceDisk(N2);
-        restart(N1);
-        run(100);
-
-        runUntil(() -> members(N1).index() > 0 && replica(N2).health().isReady());
-        assertThat(propose(N2, "b")).isEqualTo(2);
-    }
-
     private void assertLogNamesAll() {
         run(100);
         runUntil(() -> cluster.peers().stream()

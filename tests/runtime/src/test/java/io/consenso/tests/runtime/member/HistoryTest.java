@@ -86,7 +86,7 @@ abstract class HistoryTest extends ReplicaTest {
                 }),
                 SOON);
         node.crash();
-        cluster.forgetReplacement(peer);
+        cluster.programReplica(peer);
         restart(peer);
     }
 

@@ -326,7 +326,7 @@ class ReplicaFormationTest extends ReplicaTest {
         }
     }
 
-    /** The wish of the first new storage arrives after that was also lost and replaced. */
+    /** A hello of the first new storage arrives after that was also lost and replaced. */
     @Test
     void aStorageThatWasLostIsNotAcceptedAgain() {
         PeerId leader = start(3);
@@ -385,7 +385,6 @@ class ReplicaFormationTest extends ReplicaTest {
         run(1);
         cluster.awaitConverged(SOON);
         cluster.crash(replaced);
-        cluster.forgetReplacement(replaced);
         restart(replaced);
         sendLate(leader, replaced, late.get(0));
         run(100);

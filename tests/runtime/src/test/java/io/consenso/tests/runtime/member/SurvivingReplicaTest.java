@@ -82,7 +82,7 @@ class SurvivingReplicaTest extends ReplicaTest {
         });
         assertThat(simulation.runUntil(result::isDone, Duration.ofMinutes(1))).isTrue();
         node.crash();
-        cluster.forgetReplacement(peer);
+        cluster.programReplica(peer);
         return result;
     }
 

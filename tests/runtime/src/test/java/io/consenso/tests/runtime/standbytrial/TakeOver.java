@@ -152,7 +152,7 @@ final class TakeOver {
                 }),
                 LIMIT);
         node.kill();
-        sites.cluster.forgetReplacement(peer);
+        sites.cluster.programReplica(peer);
         return result;
     }
 

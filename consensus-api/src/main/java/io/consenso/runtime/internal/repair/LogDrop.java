@@ -11,11 +11,10 @@ import io.consenso.spi.Log;
 import java.util.List;
 
 /**
- * Takes the place of the engine while one of two voters makes itself the only member. It waits for the writes of the last
- * engine, and then makes one atomic write. The state machine keeps running, because no committed entry changes. A restored
- * log is dropped in the same way. Loop lane only.
+ * Takes the place of the engine while a replica drops its restored log. It waits for the writes of the last engine, and then
+ * makes one atomic write. The state machine keeps running, because no committed entry changes. Loop lane only.
  */
-public final class Takeover<M> extends IdleEngine<M> {
+public final class LogDrop<M> extends IdleEngine<M> {
     private static final long POLL_NANOS = 20_000_000;
 
     private final ReplicaLog log;
@@ -24,8 +23,8 @@ public final class Takeover<M> extends IdleEngine<M> {
     private long nowNanos;
     private boolean isWriting;
 
-    /** @param change the result of {@code EngineFactory.continueAlone}, or a compaction */
-    public Takeover(ReplicaLog log, Log.Batch change, Progress before, long nowNanos) {
+    /** @param change the compaction that drops the log */
+    public LogDrop(ReplicaLog log, Log.Batch change, Progress before, long nowNanos) {
         super(before);
         this.log = log;
         this.change = change;

@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Follows the disks of one group that are replaced with the option {@code replaceLostStorage}. */
-final class LostStorageOption {
+/** Follows the disks of one group that are replaced with {@link SimulatedCluster#replaceDisk}. */
+final class ReplacedDisks {
     private final SimulatedCluster<?> cluster;
     private final Set<PeerId> damaged = new HashSet<>();
 
     /** The version that the group had when each new disk was last started by the operator. */
     private final Map<PeerId, Version> startedAt = new HashMap<>();
 
-    LostStorageOption(SimulatedCluster<?> cluster) {
+    ReplacedDisks(SimulatedCluster<?> cluster) {
         this.cluster = cluster;
     }
 
