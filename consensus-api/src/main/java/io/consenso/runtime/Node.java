@@ -55,9 +55,6 @@ public final class Node implements AutoCloseable {
     private final Closeable shared;
     private final GroupDirectory directory;
 
-    /** Whether the transport may have groups of which this node knows nothing. */
-    private final boolean isBorrowing;
-
     /** The replicas that have started. Needs no lock, because the storage and virtual threads read it. */
     private final Map<String, Replica> running = new ConcurrentHashMap<>();
 
@@ -70,17 +67,10 @@ public final class Node implements AutoCloseable {
     private boolean closing;
     private boolean replicasClosed;
 
-    private Node(NodeResources resources, boolean isBorrowing, Closeable shared) {
-        this.isBorrowing = isBorrowing;
-        replicasClosed = isBorrowing;
+    private Node(NodeResources resources, Closeable shared) {
         this.resources = resources;
         this.shared = shared;
         directory = new GroupDirectory(resources);
-    }
-
-    /** Returns a node for one replica. It closes nothing but {@code loan}, when that replica has ended. */
-    static Node borrowing(NodeResources resources, Closeable loan) {
-        return new Node(resources, true, loan);
     }
 
     /**
@@ -115,7 +105,7 @@ public final class Node implements AutoCloseable {
             LogLane log = new LogLane(opened, host);
             NodeResources resources = new NodeResources(
                     new AddressBook(self, transport), opened, host, log, budget, options.snapshotBytesPerSecond());
-            Node node = new Node(resources, false, () -> {
+            Node node = new Node(resources, () -> {
                 try (opened) {
                     transport.close();
                     log.close();
@@ -205,7 +195,7 @@ public final class Node implements AutoCloseable {
         return new Replica.Builder(this, requireUnreserved(group));
     }
 
-    static String requireUnreserved(String group) {
+    private static String requireUnreserved(String group) {
         if (group.startsWith(Transport.FROM_CLIENT) || group.startsWith(Transport.TO_CLIENT)) {
             throw new IllegalArgumentException("the name '" + group + "' is reserved for the frames of clients");
         }
@@ -282,7 +272,7 @@ public final class Node implements AutoCloseable {
                     self(),
                     group);
         }
-        if (replica.servesClients() && !isBorrowing) {
+        if (replica.servesClients()) {
             directory.add(group);
         }
         synchronized (this) {

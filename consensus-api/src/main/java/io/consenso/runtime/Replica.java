@@ -96,17 +96,6 @@ public final class Replica implements GroupCalls, AutoCloseable {
         tracing = new CallTracing(group);
     }
 
-    /**
-     * Returns a builder for a replica without a {@link Node}. Set its id, voters, transport and storage. Several replicas
-     * may share the transport and the storage. The caller closes them after the replicas.
-     *
-     * @deprecated Use {@link Node#replica}.
-     * @hidden
-     */
-    @Deprecated
-    public static Builder builder() {
-        return new Builder();
-    }
 
     /**
      * Submits a command. Every replica of the group applies it once. The future completes when this replica has applied
@@ -288,10 +277,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
         return running.status();
     }
 
-    /**
-     * Returns the node of this replica, for its metrics. A replica of the deprecated {@code builder()} has a node of
-     * its own.
-     */
+    /** Returns the node of this replica, for its metrics. */
     public Node node() {
         return node;
     }
@@ -543,21 +529,17 @@ public final class Replica implements GroupCalls, AutoCloseable {
 
     /** Collects the settings of a replica. Engine and state machine are required. */
     public static final class Builder {
-        private final @Nullable Node owner;
-        private final BorrowedParts borrowed = new BorrowedParts();
-        private final ReplicaSettings settings = new ReplicaSettings();
+        private final Node node;
+        private final ReplicaSettings settings;
 
         Builder(Node node, String group) {
-            owner = node;
-            settings.group = group;
+            this.node = node;
+            settings = new ReplicaSettings(group);
             settings.voters = Surroundings.callOnPlatformThread(
                     node.host(), node.resources().addresses()::configuredPeers);
             settings.hasDefaultVoters = true;
         }
 
-        private Builder() {
-            owner = null;
-        }
 
         /**
          * Sets the members that form the group, the same on all of them and at every start. A new group is formed when
@@ -649,52 +631,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
         }
 
 
-        /** @deprecated Use {@link Node#replica}. Default: {@code default}. */
-        @Deprecated
-        public Builder group(String name) {
-            requireNoNode("group");
-            settings.group = Node.requireUnreserved(name);
-            return this;
-        }
 
-        /** @deprecated Use a {@link Node}, which takes the id from its transport. */
-        @Deprecated
-        public Builder self(PeerId peer) {
-            requireNoNode("self");
-            borrowed.self = Objects.requireNonNull(peer);
-            return this;
-        }
 
-        /** @deprecated Give it to {@link Node#start}. */
-        @Deprecated
-        public Builder transport(Transport carrier) {
-            requireNoNode("transport");
-            borrowed.transport = Objects.requireNonNull(carrier);
-            return this;
-        }
 
-        /** @deprecated Give it to {@link Node#start}. */
-        @Deprecated
-        public Builder storage(Storage store) {
-            requireNoNode("storage");
-            borrowed.storage = Objects.requireNonNull(store);
-            return this;
-        }
 
-        /** @deprecated Give it to {@link Node#start}. Default: {@link Host#system()}. */
-        @Deprecated
-        public Builder host(Host source) {
-            requireNoNode("host");
-            borrowed.host = Objects.requireNonNull(source);
-            return this;
-        }
 
-        private void requireNoNode(String setting) {
-            if (owner != null) {
-                throw new IllegalStateException(
-                        "." + setting + "(...) is only for Replica.builder(); the node has set it");
-            }
-        }
 
         /**
          * Restores the newest snapshot and starts the replica. If the snapshot or entries are damaged, the replica first
@@ -708,11 +649,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * @throws IOException if the storage cannot be read, or has damage that no other member can replace
          */
         public Replica start() throws IOException {
-            Node node = owner;
-            return node == null
-                    ? Surroundings.callOnPlatformThread(
-                            borrowed.host, () -> borrowed.start(settings.group, settings::startOn))
-                    : Surroundings.callOnPlatformThread(node.host(), () -> settings.startOn(node));
+            return Surroundings.callOnPlatformThread(node.host(), () -> settings.startOn(node));
         }
     }
 }

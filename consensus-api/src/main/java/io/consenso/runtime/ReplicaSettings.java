@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** What a {@link Replica.Builder} has collected. Checks it, and starts a replica with it. */
 final class ReplicaSettings {
     final List<ReplicaListener> listeners = new ArrayList<>();
-    String group = "default";
+    private final String group;
     Collection<PeerId> voters = List.of();
     boolean hasDefaultVoters;
     Collection<PeerId> witnesses = List.of();
@@ -39,6 +39,10 @@ final class ReplicaSettings {
 
     @Nullable
     ReplicatedState state;
+
+    ReplicaSettings(String group) {
+        this.group = group;
+    }
 
     Replica startOn(Node node) throws IOException {
         EngineFactory<?> protocol = required(engine, "engine");
@@ -94,8 +98,7 @@ final class ReplicaSettings {
                 options.countsOnSeals(),
                 options.postponesSnapshots());
         Version version = setup.kind().supported(options);
-        return new ReplicaContext(
-                node.resources(), group, options, implied, version, formWithout, listeners);
+        return new ReplicaContext(node.resources(), group, options, implied, version, formWithout, listeners);
     }
 
     private static void requireMajority(Membership membership, Set<PeerId> missing) {
@@ -108,7 +111,7 @@ final class ReplicaSettings {
         }
     }
 
-    static <T> T required(@Nullable T part, String name) {
+    private static <T> T required(@Nullable T part, String name) {
         if (part == null) {
             throw new IllegalStateException("a replica needs ." + name + "(...)");
         }

@@ -18,9 +18,7 @@ import java.util.Set;
  *
  * <p>It may drop, delay, repeat and reorder frames. It never changes a frame, and never reports a wrong sender.
  *
- * <p>Implement {@link #self}, {@link #address} and {@link #peers}. By default they throw {@link
- * UnsupportedOperationException}, and only the deprecated {@code Replica.builder()} works without them. To wrap a transport,
- * extend {@code ForwardingTransport}.
+ * <p>To wrap a transport, extend {@code ForwardingTransport}.
  */
 public interface Transport extends Closeable {
     /** Precedes the name of the group in frames from clients. A transport must deliver no other frames of clients. */
@@ -30,25 +28,19 @@ public interface Transport extends Closeable {
     String TO_CLIENT = "reply/";
 
     /** Returns the id of this process. */
-    default PeerId self() {
-        throw missing("self");
-    }
+    PeerId self();
 
     /**
      * Returns the address under which other processes reach this one, in the format that {@link #connect} takes. It
      * never changes.
      */
-    default String address() {
-        throw missing("address");
-    }
+    String address();
 
     /**
      * Returns the peers added so far, when the transport was created or by {@link #connect}, and this process. A peer
      * that only this process received a connection from is not included.
      */
-    default Set<PeerId> peers() {
-        throw missing("peers");
-    }
+    Set<PeerId> peers();
 
     /**
      * Returns the processes that have a connection with this one, also those that are not in {@link #peers}, but no
@@ -220,9 +212,6 @@ public interface Transport extends Closeable {
     @Override
     void close();
 
-    private UnsupportedOperationException missing(String method) {
-        return new UnsupportedOperationException(getClass().getName() + " does not implement Transport." + method);
-    }
 
     /**
      * Receives the frames of a group. Called by several threads of the transport. Must not block or throw. It is faster

@@ -57,14 +57,9 @@ public final class AddressBook {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns this process and all peers that have an address. Returns none if the transport cannot list them. */
+    /** Returns this process and all peers that have an address. */
     public Set<PeerId> knownPeers() {
-        try {
-            return transport.peers();
-        } catch (UnsupportedOperationException e) {
-            // The deprecated builder of replicas accepts such a transport.
-            return Set.of();
-        }
+        return transport.peers();
     }
 
     /** Replaces the members of a group. */

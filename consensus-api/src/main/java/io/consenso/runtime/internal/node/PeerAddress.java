@@ -149,7 +149,7 @@ final class PeerAddress {
     /** Takes an address that this class has not set as the configured one. The application may set it at any time. */
     private void readConfigured() {
         Optional<String> found = transport.addressOf(peer);
-        if (found.isEmpty() && connected.isEmpty() && isAmongPeers()) {
+        if (found.isEmpty() && connected.isEmpty() && transport.peers().contains(peer)) {
             found = Optional.of(HIDDEN);
         }
         if (found.isPresent()
@@ -162,15 +162,6 @@ final class PeerAddress {
             tried = Optional.empty();
             connected = found;
             connectedAsReturned = found;
-        }
-    }
-
-    private boolean isAmongPeers() {
-        try {
-            return transport.peers().contains(peer);
-        } catch (UnsupportedOperationException e) {
-            // Such a transport was given its peers when it was created.
-            return true;
         }
     }
 
