@@ -48,7 +48,8 @@ module io.consenso.api {
             io.consenso.coordination,
             io.consenso.micrometer,
             io.consenso.partitions,
-            io.consenso.shedlock;
+            io.consenso.shedlock,
+            io.consenso.testkit;
     exports io.consenso.internal.codec to
             io.consenso.jackson2,
             io.consenso.jackson3,

@@ -7,6 +7,7 @@ import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.Status;
 import io.consenso.internal.advice.WaitLog;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import java.util.Comparator;
@@ -131,16 +132,16 @@ final class StepExecutor {
         return step instanceof Step.Found || (leads && (step instanceof Step.Change || step instanceof Step.HandOver));
     }
 
-    @SuppressWarnings("deprecation") // a step is based on what this leader knows, so it must not reach the next one
+    /** A step is based on what this leader knows, so its call must not be forwarded to the next one. */
     private CompletableFuture<Optional<String>> begin(Step step) {
         CompletableFuture<?> done = CompletableFuture.completedFuture(true);
         try {
             if (step instanceof Step.Found found) {
                 replica.found(found.founders());
             } else if (step instanceof Step.Change change) {
-                done = replica.changeMembership(change.next());
+                done = LeaderCalls.of(replica).changeMembership(change.next());
             } else if (step instanceof Step.HandOver handOver) {
-                done = replica.transferLeadership(handOver.to());
+                done = LeaderCalls.of(replica).transferLeadership(handOver.to());
             }
         } catch (IllegalArgumentException e) {
             done = CompletableFuture.failedFuture(e);

@@ -30,12 +30,13 @@ import io.consenso.ViewableState;
 import io.consenso.WaitingTimer;
 import io.consenso.engine.EngineFactory;
 import io.consenso.internal.calls.CallTracing;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.internal.metrics.ReplicaFigures;
+import io.consenso.runtime.internal.replica.ReplicaLeaderCalls;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
-import io.consenso.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -87,6 +88,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     static {
         ReplicaFigures.findWith(replica -> ((Replica) replica).running.figures());
         CallTracing.findWith(Replica.class, replica -> replica.tracing);
+        LeaderCalls.findWith(replica -> new ReplicaLeaderCalls(((Replica) replica).running));
     }
 
     Replica(Node node, String group, RunningReplica running) {
@@ -95,7 +97,6 @@ public final class Replica implements GroupCalls, AutoCloseable {
         this.running = running;
         tracing = new CallTracing(group);
     }
-
 
     /**
      * Submits a command. Every replica of the group applies it once. The future completes when this replica has applied
@@ -220,51 +221,6 @@ public final class Replica implements GroupCalls, AutoCloseable {
      */
     public CompletableFuture<SnapshotMeta> checkpoint() {
         return running.administer(running::checkpoint);
-    }
-
-    /**
-     * Does the same as {@link GroupAdmin#transferLeadership}, but only on the leader.
-     *
-     * @deprecated Use {@code admin().transferLeadership}, which works on every member.
-     * @hidden
-     */
-    @Deprecated
-    public CompletableFuture<Void> transferLeadership(PeerId to) {
-        return running.administer(() -> running.transferLeadership(to));
-    }
-
-    /**
-     * Does the same as {@link GroupAdmin#changeMembership}, but only on the leader.
-     *
-     * @deprecated Use {@code admin().changeMembership}, which works on every member.
-     * @hidden
-     */
-    @Deprecated
-    public CompletableFuture<Membership> changeMembership(Membership requested) {
-        return running.administer(() -> running.changeMembership(requested, false));
-    }
-
-    /**
-     * Does the same as {@link GroupAdmin#forceMembership}, but only on the leader.
-     *
-     * @deprecated Use {@code admin().forceMembership}, which works on every member.
-     * @hidden
-     */
-    @Deprecated
-    public CompletableFuture<Membership> forceMembership(Membership requested) {
-        return running.administer(() -> running.changeMembership(requested, true));
-    }
-
-    /**
-     * Does the same as {@link GroupAdmin#replaceStorage}, but only on the leader.
-     *
-     * @throws IllegalArgumentException if the peer is not a member, or if the group cannot do without it
-     * @deprecated Use {@code admin().replaceStorage}, which works on every member.
-     * @hidden
-     */
-    @Deprecated
-    public CompletableFuture<Membership> replaceStorage(PeerId peer) {
-        return running.administer(() -> running.replaceStorage(peer));
     }
 
     /** Returns the {@link GroupAdmin}, which changes the members and the leader. It works on every member. */
@@ -540,7 +496,6 @@ public final class Replica implements GroupCalls, AutoCloseable {
             settings.hasDefaultVoters = true;
         }
 
-
         /**
          * Sets the members that form the group, the same on all of them and at every start. A new group is formed when
          * all of them have been started and have reached each other. After that, a replica does not start with others.
@@ -629,13 +584,6 @@ public final class Replica implements GroupCalls, AutoCloseable {
             settings.formWithout = Set.copyOf(missing);
             return this;
         }
-
-
-
-
-
-
-
 
         /**
          * Restores the newest snapshot and starts the replica. If the snapshot or entries are damaged, the replica first

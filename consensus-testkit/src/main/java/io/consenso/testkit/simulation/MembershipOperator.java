@@ -8,6 +8,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Status;
 import io.consenso.engine.EngineFactory;
+import io.consenso.internal.calls.LeaderCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -350,7 +351,6 @@ public final class MembershipOperator {
         });
     }
 
-    @SuppressWarnings("deprecation") // the call must run on the member whose members were compared
     private void replaceStorage(PeerId leader, Membership current, PeerId peer) {
         cluster.simulation().note("the operator replaces the storage of " + peer + where(leader));
         PossibleVoters.Requested removal = possible.add(current.without(peer).voters(), current.index());
@@ -358,7 +358,7 @@ public final class MembershipOperator {
         CompletableFuture<Membership> future = cluster.call(
                 leader,
                 replica -> replica.status().membership().index() == current.index()
-                        ? replica.replaceStorage(peer)
+                        ? LeaderCalls.of(replica).replaceStorage(peer)
                         : CompletableFuture.failedFuture(
                                 new ConsensusException.ChangeRefused("the members have changed")));
         var unused = follow(new Request(leader, current.voters(), true, future)).whenComplete((members, failure) -> {

@@ -16,6 +16,7 @@ import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.engine.EngineFactory;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
@@ -431,24 +432,21 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     }
 
     /** Hands leadership over from this member to another one. */
-    @SuppressWarnings("deprecation") // a test chooses the member, which must not forward the call
     public CompletableFuture<Void> transferLeadership(PeerId leader, PeerId to) {
-        return call(leader, replica -> replica.transferLeadership(to));
+        return call(leader, replica -> LeaderCalls.of(replica).transferLeadership(to));
     }
 
     /** Changes the members of the group on its leader. The function gets the current ones. */
-    @SuppressWarnings("deprecation") // a test chooses the member, which must not forward the call
     public CompletableFuture<Membership> changeMembership(PeerId leader, UnaryOperator<Membership> change) {
         return call(
                 leader,
-                replica ->
-                        replica.changeMembership(change.apply(replica.status().membership())));
+                replica -> LeaderCalls.of(replica)
+                        .changeMembership(change.apply(replica.status().membership())));
     }
 
     /** Replaces the lost storage of a member on the leader. The member must run with an empty disk. */
-    @SuppressWarnings("deprecation") // a test chooses the member, which must not forward the call
     public CompletableFuture<Membership> replaceStorage(PeerId leader, PeerId peer) {
-        return call(leader, replica -> replica.replaceStorage(peer));
+        return call(leader, replica -> LeaderCalls.of(replica).replaceStorage(peer));
     }
 
     /** Returns the seed and a line with the status of each member, for messages of failed tests. */
@@ -462,7 +460,6 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         }
         return text.toString();
     }
-
 
     private Optional<Replica> boot(SimulatedNode node) {
         S machine = newMachine.apply(node.peer());

@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Status;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.lab.explore.fault.Condition;
 import io.consenso.lab.explore.fault.Nodes;
 import io.consenso.runtime.Replica;
@@ -75,7 +76,6 @@ interface Step {
     /** Adds and removes voters in one call. */
     record Change(Nodes added, Nodes removed) implements Step {
         @Override
-        @SuppressWarnings("deprecation") // a step runs on the leader that the case has chosen
         public CompletableFuture<Boolean> attempt(Group group) {
             return whenSettled(group, (replica, now) -> {
                 Membership wanted = now;
@@ -87,7 +87,7 @@ interface Step {
                 }
                 return wanted.voters().equals(now.voters())
                         ? done(true)
-                        : replica.changeMembership(wanted).thenApply(changed -> true);
+                        : LeaderCalls.of(replica).changeMembership(wanted).thenApply(changed -> true);
             });
         }
     }
@@ -127,9 +127,10 @@ interface Step {
 
     record HandOver(PeerId to) implements Step {
         @Override
-        @SuppressWarnings("deprecation") // a step runs on the leader that the case has chosen
         public CompletableFuture<Boolean> attempt(Group group) {
-            return onLeader(group, replica -> replica.transferLeadership(to).thenApply(nothing -> true));
+            return onLeader(
+                    group,
+                    replica -> LeaderCalls.of(replica).transferLeadership(to).thenApply(nothing -> true));
         }
     }
 
@@ -207,7 +208,6 @@ interface Step {
     /** Follows docs/operate/incidents/lost-disk.md. */
     record ReplaceDisk(PeerId peer) implements Step {
         @Override
-        @SuppressWarnings("deprecation") // a step runs on the leader that the case has chosen
         public CompletableFuture<Boolean> attempt(Group group) {
             boolean hasOtherDisk = group.leader()
                     .map(leader -> group.cluster().status(leader).membership())
@@ -215,12 +215,16 @@ interface Step {
                     .isPresent();
             // An operator does not wait for the end of another change.
             return hasOtherDisk
-                    ? onLeader(group, replica -> replica.replaceStorage(peer).thenApply(changed -> true))
+                    ? onLeader(
+                            group,
+                            replica ->
+                                    LeaderCalls.of(replica).replaceStorage(peer).thenApply(changed -> true))
                     : whenSettled(
                             group,
                             (replica, now) -> now.contains(peer)
                                     ? done(true)
-                                    : replica.changeMembership(withVoter(group, now, peer))
+                                    : LeaderCalls.of(replica)
+                                            .changeMembership(withVoter(group, now, peer))
                                             .thenApply(changed -> true));
         }
     }

@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
@@ -53,7 +54,10 @@ class ReplicaTransferTest extends ReplicaTest {
         run(1_000);
 
         cluster.await(
-                node(leader).call(() -> cluster.replica(leader).orElseThrow().transferLeadership(follower)), SOON);
+                node(leader)
+                        .call(() -> LeaderCalls.of(cluster.replica(leader).orElseThrow())
+                                .transferLeadership(follower)),
+                SOON);
 
         assertThat(cluster.awaitLeader(SOON)).isEqualTo(follower);
     }

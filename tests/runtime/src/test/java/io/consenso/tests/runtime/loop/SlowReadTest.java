@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -123,7 +124,7 @@ class SlowReadTest extends ReplicaTest {
         readTime = Duration.ofMillis(20);
 
         var members = cluster.status(leader).membership().withVoter(joining, joining.value());
-        cluster.await(cluster.call(leader, replica -> replica.changeMembership(members)), SOON);
+        cluster.await(cluster.call(leader, replica -> LeaderCalls.of(replica).changeMembership(members)), SOON);
 
         assertAllAgree();
     }
@@ -141,7 +142,7 @@ class SlowReadTest extends ReplicaTest {
             cluster.await(cluster.propose(leader, large), SOON);
         }
         var members = cluster.status(leader).membership().withLearner(joining, joining.value());
-        var unused = cluster.call(leader, replica -> replica.changeMembership(members));
+        var unused = cluster.call(leader, replica -> LeaderCalls.of(replica).changeMembership(members));
         runUntil(() -> log(joining).lastIndex() > 4);
 
         for (int i = 0; i < 30; i++) {

@@ -13,6 +13,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.MembershipCodec;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
@@ -64,7 +65,8 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     private CompletableFuture<Membership> force(PeerId leader, UnaryOperator<Membership> change) {
         return cluster.call(
                 leader,
-                replica -> replica.forceMembership(change.apply(replica.status().membership())));
+                replica -> LeaderCalls.of(replica)
+                        .forceMembership(change.apply(replica.status().membership())));
     }
 
     /** Restarts a replica with an empty disk. It waits to join the group. */

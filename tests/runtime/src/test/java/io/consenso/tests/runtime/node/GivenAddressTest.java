@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Transport;
@@ -140,13 +141,13 @@ class GivenAddressTest extends EngineTest {
         return simulation
                 .node(leader)
                 .call(() ->
-                        replica.changeMembership(change.apply(replica.status().membership())));
+                        LeaderCalls.of(replica).changeMembership(change.apply(replica.status().membership())));
     }
 
     private void lead(String group, PeerId peer) {
         await(simulation.node(peer).call(() -> replica(group, peer).propose(Bytes.ofUtf8("command"))));
         PeerId leader = replica(group, peer).status().leader().orElseThrow();
-        await(simulation.node(leader).call(() -> replica(group, leader).transferLeadership(peer)));
+        await(simulation.node(leader).call(() -> LeaderCalls.of(replica(group, leader)).transferLeadership(peer)));
         runUntil(() -> replica(group, peer).status().role() == Role.LEADER);
         await(simulation.node(peer).call(() -> replica(group, peer).propose(Bytes.ofUtf8("command"))));
     }

@@ -11,6 +11,7 @@ import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.SurvivingReplica;
@@ -255,7 +256,7 @@ class NodeAddressTest extends EngineTest {
         lead("one", D);
         boot(B, FOUNDERS);
         start("one", B);
-        await(simulation.node(D).call(() -> replica("one", D).replaceStorage(B)));
+        await(simulation.node(D).call(() -> LeaderCalls.of(replica("one", D)).replaceStorage(B)));
         awaitReady("one");
         assertThat(start("two", D).status().membership().voters()).containsExactly(D);
     }
@@ -336,14 +337,16 @@ class NodeAddressTest extends EngineTest {
         Replica replica = replica(group, leader);
         return simulation
                 .node(leader)
-                .call(() ->
-                        replica.changeMembership(change.apply(replica.status().membership())));
+                .call(() -> LeaderCalls.of(replica)
+                        .changeMembership(change.apply(replica.status().membership())));
     }
 
     private void lead(String group, PeerId peer) {
         await(simulation.node(peer).call(() -> replica(group, peer).propose(Bytes.ofUtf8("command"))));
         PeerId leader = replica(group, peer).status().leader().orElseThrow();
-        await(simulation.node(leader).call(() -> replica(group, leader).transferLeadership(peer)));
+        await(simulation
+                .node(leader)
+                .call(() -> LeaderCalls.of(replica(group, leader)).transferLeadership(peer)));
         runUntil(() -> replica(group, peer).status().role() == Role.LEADER);
         await(simulation.node(peer).call(() -> replica(group, peer).propose(Bytes.ofUtf8("command"))));
     }
