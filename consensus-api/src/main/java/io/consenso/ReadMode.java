@@ -131,29 +131,8 @@ public final class ReadMode {
         return trustsLease;
     }
 
-    /** @deprecated Use the constants. This returns only {@link #LINEARIZABLE} and {@link #LOCAL}. */
-    @Deprecated
-    public static ReadMode[] values() {
-        return new ReadMode[] {LINEARIZABLE, LOCAL};
-    }
 
-    /** @deprecated Use the constants. This accepts only the names of the {@link #values}. */
-    @Deprecated
-    public static ReadMode valueOf(String name) {
-        return Stream.of(values())
-                .filter(mode -> mode.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no read mode is named '" + name + "'"));
-    }
 
-    /** @deprecated Compare with the constants, or use {@link #toString}. */
-    @Deprecated
-    public String name() {
-        if (equals(LINEARIZABLE)) {
-            return "LINEARIZABLE";
-        }
-        return equals(LOCAL) ? "LOCAL" : toString();
-    }
 
     @Override
     public boolean equals(Object other) {

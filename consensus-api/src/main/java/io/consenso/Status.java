@@ -41,39 +41,6 @@ public record Status(
         Latency fsync,
         Latency apply,
         Optional<Throwable> fault) {
-    /** @deprecated Use the constructor with all components. This one reports the first version and no unsynced bytes. */
-    @Deprecated
-    public Status(
-            String engine,
-            Role role,
-            long epoch,
-            Optional<PeerId> leader,
-            long commitIndex,
-            long appliedIndex,
-            long snapshotIndex,
-            Membership membership,
-            int pending,
-            long framesDropped,
-            Latency fsync,
-            Latency apply,
-            Optional<Throwable> fault) {
-        this(
-                engine,
-                role,
-                epoch,
-                leader,
-                commitIndex,
-                appliedIndex,
-                snapshotIndex,
-                membership,
-                Version.FIRST,
-                pending,
-                0,
-                framesDropped,
-                fsync,
-                apply,
-                fault);
-    }
 
     /**
      * Statistics of durations since the start. Percentiles are upper bounds from a histogram with four buckets per
@@ -85,11 +52,5 @@ public record Status(
      * @param maxMicros the maximum, in microseconds
      * @param totalMicros the sum, in microseconds
      */
-    public record Latency(long count, long p50Micros, long p99Micros, long maxMicros, long totalMicros) {
-        /** @deprecated Use the constructor with the sum. This one reports a sum of 0. */
-        @Deprecated
-        public Latency(long count, long p50Micros, long p99Micros, long maxMicros) {
-            this(count, p50Micros, p99Micros, maxMicros, 0);
-        }
-    }
+    public record Latency(long count, long p50Micros, long p99Micros, long maxMicros, long totalMicros) {}
 }

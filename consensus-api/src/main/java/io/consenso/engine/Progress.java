@@ -43,21 +43,6 @@ public record Progress(
         refused = List.copyOf(refused);
     }
 
-    /** @deprecated Use the constructor with a successor. This one reports none. */
-    @Deprecated
-    public Progress(
-            Role role,
-            long epoch,
-            Optional<PeerId> leader,
-            long commitIndex,
-            Membership membership,
-            List<ReadGrant> reads,
-            List<Long> readsRefused,
-            List<Long> refused,
-            Optional<Fetch> fetch) {
-        this(role, epoch, leader, commitIndex, membership, reads, readsRefused, refused, fetch, Optional.empty());
-    }
-
     /**
      * Returns whether this object contains answers to reads or proposals. Answers are reported only once, by one poll.
      */

@@ -23,35 +23,6 @@ public final class ReplicaOptions {
         this.set = set;
     }
 
-    /** @deprecated Use {@link #builder}. */
-    @Deprecated
-    public ReplicaOptions(
-            int commandBytesMax,
-            int batchBytesMax,
-            int pendingCommandsMax,
-            long pendingBytesMax,
-            Duration requestTimeout,
-            Duration sessionTtl,
-            long snapshotEntries,
-            long snapshotBytes,
-            Duration snapshotInterval,
-            long trailingEntries,
-            int snapshotChunkBytes,
-            long cacheBytes) {
-        this(builder()
-                .commandBytesMax(commandBytesMax)
-                .batchBytesMax(batchBytesMax)
-                .pendingMax(pendingCommandsMax, pendingBytesMax)
-                .requestTimeout(requestTimeout)
-                .sessionTtl(sessionTtl)
-                .snapshotEvery(snapshotEntries, snapshotBytes, snapshotInterval)
-                .trailingEntries(trailingEntries)
-                .snapshotChunkBytes(snapshotChunkBytes)
-                .cacheBytes(cacheBytes)
-                .build()
-                .set);
-    }
-
     /** Returns a builder with the defaults. */
     public static Builder builder() {
         return new Builder();
@@ -252,54 +223,6 @@ public final class ReplicaOptions {
 
     public long archiveBacklogBytesMax() {
         return set.archiveBacklogBytesMax;
-    }
-
-    /** @deprecated Use {@link Builder#commandBytesMax}. */
-    @Deprecated
-    public ReplicaOptions withCommandBytesMax(int bytes) {
-        return toBuilder().commandBytesMax(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#pendingMax}. */
-    @Deprecated
-    public ReplicaOptions withPendingMax(int commands, long bytes) {
-        return toBuilder().pendingMax(commands, bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#requestTimeout}. */
-    @Deprecated
-    public ReplicaOptions withRequestTimeout(Duration timeout) {
-        return toBuilder().requestTimeout(timeout).build();
-    }
-
-    /** @deprecated Use {@link Builder#sessionTtl}. */
-    @Deprecated
-    public ReplicaOptions withSessionTtl(Duration ttl) {
-        return toBuilder().sessionTtl(ttl).build();
-    }
-
-    /** @deprecated Use {@link Builder#snapshotEvery}. */
-    @Deprecated
-    public ReplicaOptions withSnapshotEvery(long entries, long bytes, Duration interval) {
-        return toBuilder().snapshotEvery(entries, bytes, interval).build();
-    }
-
-    /** @deprecated Use {@link Builder#trailingEntries}. */
-    @Deprecated
-    public ReplicaOptions withTrailingEntries(long entries) {
-        return toBuilder().trailingEntries(entries).build();
-    }
-
-    /** @deprecated Use {@link Builder#snapshotChunkBytes}. */
-    @Deprecated
-    public ReplicaOptions withSnapshotChunkBytes(int bytes) {
-        return toBuilder().snapshotChunkBytes(bytes).build();
-    }
-
-    /** @deprecated Use {@link Builder#cacheBytes}. */
-    @Deprecated
-    public ReplicaOptions withCacheBytes(long bytes) {
-        return toBuilder().cacheBytes(bytes).build();
     }
 
     /** Collects settings. Each one that is not set keeps its default. A duration above 100 years counts as 100 years. */

@@ -56,18 +56,6 @@ public interface Storage extends Closeable {
      */
     void write(List<GroupBatch> batches) throws IOException;
 
-    /** @deprecated Use {@link #write(List)}. This calls it and passes on what it throws. The node never calls this. */
-    @Deprecated
-    default void write(List<GroupBatch> batches, Consumer<Optional<Throwable>> then) {
-        Optional<Throwable> thrown = Optional.empty();
-        try {
-            write(batches);
-        } catch (Throwable t) {
-            thrown = Optional.of(t);
-        }
-        then.accept(thrown);
-    }
-
     /**
      * Returns whether enough space is free for commands. If not, the node soon writes only what elections and changes
      * of the members need, so the storage must keep a reserve of several megabytes. The node calls this after each

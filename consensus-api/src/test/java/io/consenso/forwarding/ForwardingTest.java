@@ -286,10 +286,9 @@ class ForwardingTest {
         return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
-    /** A deprecated method calls another one, which the subclass may have overridden. So it is not forwarded. */
     private <T> void assertForwards(Class<T> type, UnaryOperator<T> wrap) throws Exception {
         for (Method method : type.getMethods()) {
-            if (Modifier.isStatic(method.getModifiers()) || method.isAnnotationPresent(Deprecated.class)) {
+            if (Modifier.isStatic(method.getModifiers())) {
                 continue;
             }
             Object[] arguments =

@@ -4,12 +4,10 @@ package io.consenso.engine.parts;
 
 import io.consenso.Internal;
 import io.consenso.PeerId;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.function.LongSupplier;
 
 /**
@@ -45,13 +43,7 @@ public final class ReadRounds {
      * @param trustsLease whether a valid lease is sufficient
      * @hidden
      */
-    public record Reader(Optional<PeerId> from, long id, boolean trustsLease) {
-        /** @deprecated Pass {@code trustsLease}. This passes false. */
-        @Deprecated
-        public Reader(Optional<PeerId> from, long id) {
-            this(from, id, false);
-        }
-    }
+    public record Reader(Optional<PeerId> from, long id, boolean trustsLease) {}
 
     /**
      * Receives the result of each read.
@@ -78,12 +70,6 @@ public final class ReadRounds {
         this.readIndex = readIndex;
         this.answers = answers;
         this.lease = lease;
-    }
-
-    /** @deprecated Pass a {@link ReadLease}. This uses one that is never valid. */
-    @Deprecated
-    public ReadRounds(LongSupplier readIndex, Answers answers) {
-        this(readIndex, answers, new ReadLease(new LeaseTerms(OptionalDouble.empty(), Duration.ZERO), () -> 0));
     }
 
     /** Returns the number of the newest round; 0 before the first one. */
@@ -134,12 +120,6 @@ public final class ReadRounds {
         open.add(new Round(newest, readIndex.getAsLong(), nextIndex, waiting));
         waiting = new ArrayList<>();
         return true;
-    }
-
-    /** @deprecated Pass {@code nextIndex}. No entry answers a round that this starts. */
-    @Deprecated
-    public boolean open() {
-        return open(Long.MAX_VALUE);
     }
 
     /** Returns whether a round waits for answers. */

@@ -232,24 +232,6 @@ public final class EngineCluster<M> {
         }
     }
 
-    /** @deprecated Use {@link #deliver(Envelope)}. */
-    @Deprecated
-    public void deliver(Letter<M> letter) {
-        deliver((Envelope<M>) letter);
-    }
-
-    /** @deprecated Use {@link #take(Envelope)}. */
-    @Deprecated
-    public void take(Letter<M> letter) {
-        take((Envelope<M>) letter);
-    }
-
-    /** @deprecated Use {@link #deliverCopy(Envelope)}. */
-    @Deprecated
-    public void hand(Letter<M> letter) {
-        deliverCopy((Envelope<M>) letter);
-    }
-
     /** Delivers the oldest message of this type from one replica to the other and returns it. */
     public <K extends M> K deliver(EngineReplica<M> from, EngineReplica<M> to, Class<K> kind) {
         Envelope<M> envelope =

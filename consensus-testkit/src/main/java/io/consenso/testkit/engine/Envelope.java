@@ -12,5 +12,4 @@ import io.consenso.PeerId;
  * @param message the decoded message
  * @param <M> the engines' messages
  */
-@SuppressWarnings("deprecation")
-public record Envelope<M>(PeerId from, PeerId to, M message) implements Letter<M> {}
+public record Envelope<M>(PeerId from, PeerId to, M message) {}

@@ -32,12 +32,6 @@ public final class Violations {
         return violation;
     }
 
-    /** @deprecated Use {@link #check}. */
-    @Deprecated
-    public void found(String invariant, String seen) {
-        check(false, invariant, () -> seen);
-    }
-
     /** Returns the first violation. */
     public Optional<AssertionError> first() {
         return Optional.ofNullable(first);

@@ -87,15 +87,4 @@ public interface Model<S> {
                 (operation, index) -> applied.apply(operation),
                 (operation, modelReply) -> operation.reply().equals(modelReply));
     }
-
-    /** @deprecated Use {@link #ofApplied}. This is {@link #of(Supplier)} with the decisions that the group applied. */
-    @Deprecated
-    static Model<?> ofDecided(
-            Supplier<? extends ReplicatedState> machine, Function<Operation, Optional<Bytes>> decisions) {
-        return new StateMachineModel(
-                machine.get(),
-                (operation, index) ->
-                        Optional.of(new Applied(new Command(index, 0, 0, 0, Bytes.EMPTY), decisions.apply(operation))),
-                (operation, modelReply) -> operation.reply().equals(modelReply));
-    }
 }

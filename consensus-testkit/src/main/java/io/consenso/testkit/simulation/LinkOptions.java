@@ -53,36 +53,6 @@ public record LinkOptions(
         require(queuedMax > 0 && bytesPerSecond > 0 && queuedBytesMax >= 0, () -> "no frame would pass");
     }
 
-    /** @deprecated Start with {@link #reliable}. This sets no limit on the bandwidth. */
-    @Deprecated
-    public LinkOptions(
-            Duration delayMin,
-            Duration delayMean,
-            double tail,
-            Duration tailMax,
-            double loss,
-            double duplication,
-            double replay,
-            Duration replayWithin,
-            double corruption,
-            boolean inOrder,
-            int queuedMax) {
-        this(
-                delayMin,
-                delayMean,
-                tail,
-                tailMax,
-                loss,
-                duplication,
-                replay,
-                replayWithin,
-                corruption,
-                inOrder,
-                queuedMax,
-                Long.MAX_VALUE,
-                Long.MAX_VALUE);
-    }
-
     /** Returns the behavior of TCP in a data centre: 150 µs on average, frames in order, none lost. */
     public static LinkOptions reliable() {
         return new Values().toOptions();

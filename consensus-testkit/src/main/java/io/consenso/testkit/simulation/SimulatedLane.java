@@ -109,7 +109,7 @@ final class SimulatedLane implements Host.Lane {
                 && runner == null
                 && waiting.isEmpty()
                 && simulation.isRunning()
-                && process.node.slowness(name) == 1.0
+                && process.node.slowness() == 1.0
                 && process.laneRandom.nextBoolean();
     }
 
@@ -126,7 +126,7 @@ final class SimulatedLane implements Host.Lane {
     private void arm() {
         if (!scheduled && runner == null && !waiting.isEmpty()) {
             scheduled = true;
-            long delay = (long) (simulation.laneDelay(process.laneRandom) * process.node.slowness(name));
+            long delay = (long) (simulation.laneDelay(process.laneRandom) * process.node.slowness());
             simulation.schedule(start, simulation.now() + delay);
         }
     }

@@ -35,7 +35,6 @@ public final class SimulatedNode {
     private int incarnations;
     private long pausedUntil;
     private double slowness = 1.0;
-    private final Map<String, Double> slowLanes = new LinkedHashMap<>();
     private final Map<Work, Long> workTimes = new EnumMap<>(Work.class);
     private final Map<Work, Long> worked = new EnumMap<>(Work.class);
     private final List<Working> inProgress = new ArrayList<>(0);
@@ -240,16 +239,6 @@ public final class SimulatedNode {
     }
 
     /**
-     * As {@link #slowDown}, but only for the lanes that have this text in their name. All factors of a lane multiply.
-     *
-     * @deprecated Use {@link #workTakes} or {@link #slowDown}, because the names of the lanes may change.
-     */
-    @Deprecated
-    public void slowLane(String namePart, double factor) {
-        slowLanes.put(namePart, factor);
-    }
-
-    /**
      * Sets how long the state machine of a replica on this node takes for each piece of work. It blocks the calling
      * thread. Normal: zero. Work in progress ends as if this had been set before.
      */
@@ -310,13 +299,9 @@ public final class SimulatedNode {
         return worked.getOrDefault(what, 0L);
     }
 
-    /** Returns the factor for the time that the tasks of this lane wait. */
-    double slowness(String lane) {
-        double factor = slowness;
-        for (Map.Entry<String, Double> slow : slowLanes.entrySet()) {
-            factor *= lane.contains(slow.getKey()) ? slow.getValue() : 1.0;
-        }
-        return factor;
+    /** Returns the factor for the time that the tasks of a lane wait. */
+    double slowness() {
+        return slowness;
     }
 
     /** Returns how long the state machine takes for this work. */

@@ -156,19 +156,6 @@ final class SimulatedStorage implements Storage {
         }
     }
 
-    /** The callback belongs to the process, so it does not run once that is dead. */
-    @Deprecated
-    @Override
-    public void write(List<GroupBatch> batches, Consumer<Optional<Throwable>> then) {
-        Storage.super.write(batches, thrown -> {
-            if (thrown.orElse(null) instanceof ProcessDied unwinding) {
-                throw unwinding;
-            } else if (process.isAlive()) {
-                then.accept(thrown);
-            }
-        });
-    }
-
     private void advise(List<GroupBatch> batches) {
         RandomAdvice source = process.simulation.advice;
         if (source != null && process.isAlive()) {

@@ -50,37 +50,6 @@ public record TrialReport(
         effects = Collections.unmodifiableMap(new TreeMap<>(effects));
     }
 
-    /** @deprecated Pass {@code effects}. This passes none. */
-    @Deprecated
-    public TrialReport(
-            long runs,
-            long acknowledged,
-            long refused,
-            long unknown,
-            long applied,
-            Duration virtual,
-            Duration wall,
-            long events,
-            long framesDelivered,
-            long framesLost,
-            Map<FaultKind, Long> faults,
-            long traceHash) {
-        this(
-                runs,
-                acknowledged,
-                refused,
-                unknown,
-                applied,
-                virtual,
-                wall,
-                events,
-                framesDelivered,
-                framesLost,
-                faults,
-                Map.of(),
-                traceHash);
-    }
-
     /** Returns a summary in one line. */
     public String summary() {
         double wallSeconds = Math.max(1e-9, wall.toNanos() / 1e9);

@@ -5,19 +5,13 @@ package io.consenso.testkit.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Host;
-import io.consenso.spi.Log;
-import io.consenso.spi.Storage;
-import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.testkit.simulation.SimulatedNode.Death;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes with slow devices, crashes during the start, and wrong clocks. */
@@ -25,32 +19,6 @@ class SimulatedNodeTest {
     private final Simulation simulation = new Simulation(3);
     private final SimulatedNode node = simulation.node(PeerId.of("a"));
     private final List<String> seen = new ArrayList<>();
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void oneLaneMayBeSlow() {
-        simulation.laneDelay(Duration.ofMillis(1), Duration.ofMillis(1));
-        node.slowLane("apply", 10);
-        node.host().lightLane("g-apply").execute(() -> seen.add("apply after " + millis()));
-        node.host().lane("g-loop").execute(() -> seen.add("loop after " + millis()));
-        simulation.run(Duration.ofSeconds(1));
-        assertThat(seen).containsExactly("loop after 1", "apply after 10");
-    }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void theCallbackOfAWriteDoesNotRunInADeadProcess() {
-        node.disk().options(DiskOptions.ssd().withSync(Duration.ofMillis(10), Duration.ZERO));
-        Storage storage = node.storage();
-        Log.Batch vote = new Log.Batch(Optional.of(Bytes.ofLong(1)), OptionalLong.empty(), List.of(), Optional.empty());
-        node.host()
-                .lane("log")
-                .execute(() -> storage.write(List.of(new GroupBatch("g", vote)), thrown -> seen.add("called")));
-        simulation.run(Duration.ofMillis(5));
-        node.crash();
-        simulation.run(Duration.ofSeconds(1));
-        assertThat(seen).isEmpty();
-    }
 
     @Test
     void workBlocksTheLaneThatAskedForItAndNoOther() {

@@ -27,8 +27,6 @@ class SwitchedTransportTest {
     }
 
     private static List<Method> inherited(Class<?> type) {
-        return Stream.of(type.getMethods())
-                .filter(method -> method.isDefault() && !method.isAnnotationPresent(Deprecated.class))
-                .toList();
+        return Stream.of(type.getMethods()).filter(Method::isDefault).toList();
     }
 }

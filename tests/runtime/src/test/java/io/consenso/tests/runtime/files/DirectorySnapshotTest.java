@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.runtime.Replica;
-import io.consenso.testkit.simulation.ForwardingStorage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -6,10 +6,10 @@ import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_CHUNK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.runtime.StoredFiles;
 import io.consenso.spi.StateDisk;
 import io.consenso.spi.Storage;
-import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.IOException;

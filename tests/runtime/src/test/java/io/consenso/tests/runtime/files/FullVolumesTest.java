@@ -5,10 +5,11 @@ package io.consenso.tests.runtime.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingStorage;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.spi.Log;
 import io.consenso.spi.StateDisk;
 import io.consenso.spi.Storage;
-import io.consenso.testkit.simulation.ForwardingStorage;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -71,8 +72,7 @@ class FullVolumesTest extends DirectoryTest {
         append(leader, 60, 1_000);
         freeSpaceBeside(behind);
         cluster.await(
-                cluster.replica(leader)
-                        .orElseThrow()
+                LeaderCalls.of(cluster.replica(leader).orElseThrow())
                         .transferLeadership(others(leader).get(1)),
                 SOON);
         freeSpaceBeside(behind);
@@ -98,8 +98,7 @@ class FullVolumesTest extends DirectoryTest {
         node(behind).disk().lowOnSpace(true);
         append(leader, 60, 1_000);
         cluster.await(
-                cluster.replica(leader)
-                        .orElseThrow()
+                LeaderCalls.of(cluster.replica(leader).orElseThrow())
                         .transferLeadership(others(leader).get(1)),
                 SOON);
         run(1_000);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
-import io.consenso.testkit.simulation.ForwardingTransport;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Transport;
-import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;

@@ -10,12 +10,13 @@ import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.forwarding.ForwardingTransport;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.SurvivingReplica;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.machine.JournalMachine;
-import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.tests.runtime.fixture.EngineTest;
@@ -76,7 +77,7 @@ class IdAndAddressTest extends EngineTest {
     void aMemberIsNotRemovedForANewDiskIfItsAddressCannotBeStoredAgain() {
         storeMistypedAddresses();
         startFounders();
-        assertRefused(onLeader(leader -> leader.replaceStorage(B)), "b: leave out the id");
+        assertRefused(onLeader(leader -> LeaderCalls.of(leader).replaceStorage(B)), "b: leave out the id");
         assertThat(replica(A).status().membership().voters()).containsExactly(A, B, C);
     }
 
@@ -151,15 +152,16 @@ class IdAndAddressTest extends EngineTest {
     }
 
     private CompletableFuture<Membership> change(UnaryOperator<Membership> change) {
-        return onLeader(
-                leader -> leader.changeMembership(change.apply(leader.status().membership())));
+        return onLeader(leader -> LeaderCalls.of(leader)
+                .changeMembership(change.apply(leader.status().membership())));
     }
 
     /** Makes {@link #A} the leader, calls it, and waits for the outcome. */
     private CompletableFuture<Membership> onLeader(Function<Replica, CompletableFuture<Membership>> call) {
         simulation.run(Duration.ofSeconds(5));
         runUntil(() -> leader().isPresent());
-        on(leader().orElseThrow(), leader -> leader.transferLeadership(A)).join();
+        on(leader().orElseThrow(), leader -> LeaderCalls.of(leader).transferLeadership(A))
+                .join();
         on(A, leader -> leader.propose(Bytes.ofUtf8("command"))).join();
         simulation.run(Duration.ofSeconds(1));
         return on(A, call);

@@ -3,9 +3,9 @@
 package io.consenso.tests.runtime.node;
 
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
-import io.consenso.testkit.simulation.ForwardingTransport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

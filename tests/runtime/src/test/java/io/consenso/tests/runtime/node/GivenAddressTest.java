@@ -8,12 +8,12 @@ import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.machine.JournalMachine;
-import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.tests.runtime.fixture.EngineTest;
@@ -140,14 +140,16 @@ class GivenAddressTest extends EngineTest {
         Replica replica = replica(group, leader);
         return simulation
                 .node(leader)
-                .call(() ->
-                        LeaderCalls.of(replica).changeMembership(change.apply(replica.status().membership())));
+                .call(() -> LeaderCalls.of(replica)
+                        .changeMembership(change.apply(replica.status().membership())));
     }
 
     private void lead(String group, PeerId peer) {
         await(simulation.node(peer).call(() -> replica(group, peer).propose(Bytes.ofUtf8("command"))));
         PeerId leader = replica(group, peer).status().leader().orElseThrow();
-        await(simulation.node(leader).call(() -> LeaderCalls.of(replica(group, leader)).transferLeadership(peer)));
+        await(simulation
+                .node(leader)
+                .call(() -> LeaderCalls.of(replica(group, leader)).transferLeadership(peer)));
         runUntil(() -> replica(group, peer).status().role() == Role.LEADER);
         await(simulation.node(peer).call(() -> replica(group, peer).propose(Bytes.ofUtf8("command"))));
     }

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
-import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.tests.fixtures.Seeds;

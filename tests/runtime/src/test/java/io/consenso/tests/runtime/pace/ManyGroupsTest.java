@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -219,7 +220,7 @@ class ManyGroupsTest extends EngineTest {
     void aHandOverToAFailedSuccessorEndsSoon() {
         Replica leader = startSlowLeader();
 
-        var unused = simulation.node(FIRST).call(() -> leader.transferLeadership(SECOND));
+        var unused = simulation.node(FIRST).call(() -> LeaderCalls.of(leader).transferLeadership(SECOND));
         simulation.node(SECOND).kill();
         simulation.run(Duration.ofMillis(50));
 
@@ -282,7 +283,8 @@ class ManyGroupsTest extends EngineTest {
 
         assertCompletesSoon(simulation
                 .node(FIRST)
-                .call(() -> leader.changeMembership(leader.status().membership().without(FIRST))));
+                .call(() -> LeaderCalls.of(leader)
+                        .changeMembership(leader.status().membership().without(FIRST))));
     }
 
     @Test

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.internal.node.NodeResources;
 import io.consenso.spi.Transport;
-import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
