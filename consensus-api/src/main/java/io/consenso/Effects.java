@@ -47,13 +47,8 @@ public interface Effects {
      * <p>It counts on the monotonic clock of the leader, so no wall clock affects it. Under each new leader, it starts
      * again with its whole time. So it is late after a fail-over, a restart or a restore. It no longer starts again once
      * leaders have counted three times its length. In one entry, lease timers fire after the others.
-     *
-     *
-     * @throws UnsupportedOperationException by default; a class that wraps the effects must forward this method
      */
-    default void scheduleLease(String name, long leaseMillis, Bytes command) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement scheduleLease");
-    }
+    void scheduleLease(String name, long leaseMillis, Bytes command);
 
     /** Removes a timer of either kind. Returns false if there is none with this name, for example because it has fired. */
     boolean cancel(String name);

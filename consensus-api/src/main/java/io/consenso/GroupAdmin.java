@@ -73,10 +73,7 @@ public interface GroupAdmin {
      * with the oldest event that is kept. The call is refused if the group has no such consumer, or if the leader runs it,
      * unless it waits because its events are lost.
      */
-    default CompletableFuture<Void> removeConsumer(String name) {
-        return CompletableFuture.failedFuture(
-                new ConsensusException.NotSupported(getClass().getName() + " does not implement removeConsumer(name)"));
-    }
+    CompletableFuture<Void> removeConsumer(String name);
 
     /**
      * Lets a {@linkplain GroupCalls#consume named consumer} continue after the event for which its handler throws. The
@@ -85,10 +82,7 @@ public interface GroupAdmin {
      *
      * @param event the {@link FeedEvent#next} of the event, which the advice of the leader also names
      */
-    default CompletableFuture<Void> skipEvent(String consumer, EventPosition event) {
-        return CompletableFuture.failedFuture(new ConsensusException.NotSupported(
-                getClass().getName() + " does not implement skipEvent(consumer, event)"));
-    }
+    CompletableFuture<Void> skipEvent(String consumer, EventPosition event);
 
     /**
      * Raises the version of the group to that of its builds, which ends the way back to a former build. Only a group with
@@ -100,10 +94,7 @@ public interface GroupAdmin {
      *
      * <p>For a partition, these conditions apply to all wanted nodes. The other partitions and the directory then follow it.
      */
-    default CompletableFuture<Version> raiseVersion() {
-        return CompletableFuture.failedFuture(
-                new ConsensusException.NotSupported(getClass().getName() + " does not implement raiseVersion()"));
-    }
+    CompletableFuture<Version> raiseVersion();
 
     /**
      * Removes all commands that were acknowledged before this call, and all data that they have deleted or overwritten, from
@@ -118,8 +109,5 @@ public interface GroupAdmin {
      * later, or must keep expired data, so does the future, with {@link ConsensusException.OutcomeUnknown}. The message names these members. It is
      * always safe to repeat the call.
      */
-    default CompletableFuture<Long> eraseDeleted() {
-        return CompletableFuture.failedFuture(
-                new ConsensusException.NotSupported(getClass().getName() + " does not implement eraseDeleted()"));
-    }
+    CompletableFuture<Long> eraseDeleted();
 }

@@ -16,15 +16,9 @@ public interface GroupCalls {
 
     /**
      * Submits a command that only replicas with this {@code ReplicaOptions.version} or a newer one understand. Fails with
-     * {@link ConsensusException.NotSupported}, and sends nothing, until all members of the group do. The default knows no
-     * version but the first one.
+     * {@link ConsensusException.NotSupported}, and sends nothing, until all members of the group do.
      */
-    default CompletableFuture<Bytes> propose(Bytes command, int version) {
-        return version <= Version.FIRST.application()
-                ? propose(command)
-                : CompletableFuture.failedFuture(new ConsensusException.NotSupported("the command needs version "
-                        + version + ", but " + getClass().getName() + " does not implement propose(command, version)"));
-    }
+    CompletableFuture<Bytes> propose(Bytes command, int version);
 
     /** Submits a query. */
     CompletableFuture<Bytes> query(Bytes query, ReadMode mode);
@@ -53,20 +47,13 @@ public interface GroupCalls {
      * @throws ConsensusException.NotSupported if this is no replica, or if its state machine emits no events
      * @throws ConsensusException.Halted if the replica has stopped
      */
-    default void consume(String name, FeedHandler<Bytes> handler) {
-        throw new ConsensusException.NotSupported(getClass().getName() + " does not implement consume(name, handler)");
-    }
+    void consume(String name, FeedHandler<Bytes> handler);
 
     /** Returns a position after the events of all commands that were acknowledged before this call. */
     CompletableFuture<EventPosition> feedEnd();
 
-    /**
-     * Returns a position that includes all answered commands of this object, for {@link ReadMode#atLeast(GroupPosition)}.
-     * The default throws {@link UnsupportedOperationException}.
-     */
-    default GroupPosition position() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement position()");
-    }
+    /** Returns a position that includes all answered commands of this object, for {@link ReadMode#atLeast(GroupPosition)}. */
+    GroupPosition position();
 
     /** Returns the same calls with the types of the application. */
     default <C, Q, R, E> TypedGroup<C, Q, R, E> typed(Schema<C, Q, R, E> schema) {

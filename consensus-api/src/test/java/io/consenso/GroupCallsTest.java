@@ -4,7 +4,6 @@ package io.consenso;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.client.Client;
 import io.consenso.runtime.Replica;
@@ -40,18 +39,6 @@ class GroupCallsTest {
     }
 
     @Test
-    void anOlderImplementationDoesNotIgnoreTheVersion() {
-        Echo echo = new Echo();
-        var group = echo.typed(Schema.of(Codec.UTF8, Codec.UTF8));
-
-        assertThat(group.propose("old", 1)).isCompletedWithValue("old");
-        assertThatThrownBy(() -> group.propose("new", 2).join())
-                .hasCauseInstanceOf(ConsensusException.NotSupported.class);
-        assertThatThrownBy(group::position).isInstanceOf(UnsupportedOperationException.class);
-        assertThat(echo.sent).containsExactly("old");
-    }
-
-    @Test
     void aQueryWithoutContentHasAMode() {
         Echo echo = new Echo();
         TypedGroup<String, ?, String, ?> group = echo.typed(Schema.of(Codec.UTF8, Codec.UTF8));
@@ -68,14 +55,11 @@ class GroupCallsTest {
                 .toList();
     }
 
-    /** Has only the methods of release 0.3. */
     private static final class Echo implements GroupCalls {
-        final List<String> sent = new ArrayList<>();
         final List<ReadMode> modes = new ArrayList<>();
 
         @Override
         public CompletableFuture<Bytes> propose(Bytes command) {
-            sent.add(command.toUtf8());
             return completedFuture(command);
         }
 
@@ -93,6 +77,19 @@ class GroupCallsTest {
         @Override
         public CompletableFuture<EventPosition> feedEnd() {
             return completedFuture(EventPosition.FIRST);
+        }
+
+        @Override
+        public CompletableFuture<Bytes> propose(Bytes command, int version) {
+            return completedFuture(command);
+        }
+
+        @Override
+        public void consume(String name, FeedHandler<Bytes> handler) {}
+
+        @Override
+        public GroupPosition position() {
+            return GroupPosition.ZERO;
         }
     }
 }

@@ -83,5 +83,13 @@ class TypedRequestTest {
         public CompletableFuture<EventPosition> feedEnd() {
             return completedFuture(EventPosition.FIRST);
         }
+
+        @Override
+        public void consume(String name, FeedHandler<Bytes> handler) {}
+
+        @Override
+        public GroupPosition position() {
+            return GroupPosition.ZERO;
+        }
     }
 }

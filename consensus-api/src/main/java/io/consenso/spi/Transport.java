@@ -59,13 +59,9 @@ public interface Transport extends Closeable {
      *
      * <p>Two processes can exchange frames as soon as one of them has the address of the other.
      *
-     * @throws IllegalArgumentException if the transport cannot parse the address. By default, it
-     *     accepts none
+     * @throws IllegalArgumentException if the transport cannot parse the address
      */
-    default void connect(PeerId peer, String address) {
-        throw new IllegalArgumentException(
-                getClass().getName() + " accepts no addresses: it does not implement connect");
-    }
+    void connect(PeerId peer, String address);
 
     /**
      * Sets further addresses at which a peer may be, in place of those of the last call. While there is no connection,
@@ -211,7 +207,6 @@ public interface Transport extends Closeable {
     /** Closes all connections. Calling it again has no effect. */
     @Override
     void close();
-
 
     /**
      * Receives the frames of a group. Called by several threads of the transport. Must not block or throw. It is faster

@@ -9,9 +9,34 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
+import java.util.Set;
 
 /** The transport and the protocol of a loop that never starts. */
 final class NoPeers implements Transport, EngineFactory<Bytes>, EngineFactory.Codec<Bytes> {
+    private final PeerId self;
+
+    NoPeers(PeerId self) {
+        this.self = self;
+    }
+
+    @Override
+    public PeerId self() {
+        return self;
+    }
+
+    @Override
+    public String address() {
+        return "";
+    }
+
+    @Override
+    public Set<PeerId> peers() {
+        return Set.of(self);
+    }
+
+    @Override
+    public void connect(PeerId peer, String address) {}
+
     @Override
     public void subscribe(String group, Receiver receiver) {}
 

@@ -99,7 +99,7 @@ final class OfflineReplica implements Closeable {
     }
 
     private ReplicaLoop<?> newLoop(String group, ReplicationStyle replication, Storage files) throws IOException {
-        var nothing = new NoPeers();
+        var nothing = new NoPeers(SELF);
         var node = new NodeResources(
                 new AddressBook(SELF, nothing),
                 files,
