@@ -7,11 +7,11 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 
 /** The kinds and addresses of members, as operators read and write them. */
-public final class MemberText {
+final class MemberText {
     private MemberText() {}
 
     /** Returns "voter", "witness", "learner", or "joining" for a member that the change in progress adds. */
-    public static String kind(Membership members, PeerId member) {
+    static String kind(Membership members, PeerId member) {
         if (members.isVoter(member)) {
             return members.isWitness(member) ? "witness" : "voter";
         }
@@ -24,7 +24,7 @@ public final class MemberText {
      *
      * @throws IllegalArgumentException if the text is no address
      */
-    public static String address(String text) {
+    static String address(String text) {
         return text.isEmpty() ? text : Addresses.format(Addresses.parse(text));
     }
 }

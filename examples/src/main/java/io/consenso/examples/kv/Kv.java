@@ -17,19 +17,7 @@ import picocli.CommandLine.Command;
         name = "kv",
         description = "A replicated key-value store that speaks the Redis protocol.",
         mixinStandardHelpOptions = true,
-        subcommands = {
-            UpCommand.class,
-            NodeCommand.class,
-            LoadCommand.class,
-            OperatorCommand.Transfer.class,
-            OperatorCommand.Show.class,
-            OperatorCommand.Add.class,
-            OperatorCommand.Remove.class,
-            OperatorCommand.ReplaceDisk.class,
-            RecoverCommand.class,
-            CommandLine.HelpCommand.class
-        },
-        synopsisSubcommandLabel = "(up | node | load | help)")
+        subcommands = {UpCommand.class, NodeCommand.class, LoadCommand.class, CommandLine.HelpCommand.class})
 public final class Kv {
     static final int BAD_USAGE = 2;
 

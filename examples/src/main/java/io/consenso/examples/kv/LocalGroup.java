@@ -2,23 +2,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.consenso.examples.kv.internal.server.Verb;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.exceptions.JedisException;
 
 /** One group on the nodes of {@code kv up}. Thread-safe. */
 final class LocalGroup implements UpCluster {
-    private static final int CHANGE_MILLIS = 60_000;
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
 
     private final LocalNodes nodes;
 
@@ -77,12 +80,23 @@ final class LocalGroup implements UpCluster {
         while (added.fault() == LocalNode.Fault.NONE && added.info().isEmpty()) {
             Thread.sleep(100);
         }
-        try (Jedis jedis = leader().orElse(leader).connect(CHANGE_MILLIS)) {
-            jedis.sendCommand(() -> Verb.ADDMEMBER.name().getBytes(UTF_8), added.id(), nodes.peerAddress(last));
-        } catch (JedisException e) {
-            throw new IOException(added.id() + " was not added: " + e.getMessage(), e);
-        }
+        addVoter(last);
         return "Node " + added.id() + " joined as a voter";
+    }
+
+    private void addVoter(int node) throws IOException, InterruptedException {
+        String id = LocalNodes.id(node);
+        String[] members = IntStream.range(0, node).mapToObj(nodes::peerAddress).toArray(String[]::new);
+        var options = ClientOptions.defaults().withRequestTimeout(CHANGE_TIMEOUT);
+        try (var transport = NettyTransport.client(members);
+                var client = Client.open(transport, KvNode.GROUP, options)) {
+            Membership current = client.admin().members().get();
+            client.admin()
+                    .changeMembership(current.withVoter(PeerId.of(id), nodes.peerAddress(node)))
+                    .get();
+        } catch (ExecutionException e) {
+            throw new IOException(id + " was not added: " + e.getCause().getMessage(), e);
+        }
     }
 
     @Override

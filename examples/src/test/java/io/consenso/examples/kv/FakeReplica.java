@@ -45,26 +45,7 @@ public final class FakeReplica implements AutoCloseable {
 
     public Backend backend() {
         return new Backend(
-                "a",
-                this::propose,
-                this::query,
-                store::longestValueBytes,
-                Runnable::run,
-                this::status,
-                List::of,
-                () -> CompletableFuture.completedFuture(status().membership()),
-                FakeReplica::transfer,
-                CompletableFuture::completedFuture,
-                CompletableFuture::completedFuture,
-                peer -> CompletableFuture.completedFuture(Membership.of(List.of(peer))));
-    }
-
-    /** Refuses every successor except "b". */
-    private static CompletableFuture<Void> transfer(PeerId to) {
-        return to.equals(PeerId.of("b"))
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(
-                        new ConsensusException.NotLeader(to + " cannot lead now", Optional.of(PeerId.of("a"))));
+                "a", this::propose, this::query, store::longestValueBytes, Runnable::run, this::status, List::of);
     }
 
     /** Delays the answers, so that many requests are in progress. */

@@ -246,8 +246,7 @@ class RedisClusterTest {
                 "CLUSTER MEET host 1", "-ERR the slots move by themselves",
                 "CLUSTER WHAT", "-ERR unknown subcommand 'WHAT'",
                 "ASKING now", "-ERR wrong number",
-                "SCAN -1", "-ERR invalid cursor",
-                "TRANSFER b", "-ERR partitions choose");
+                "SCAN -1", "-ERR invalid cursor");
         for (Map.Entry<String, String> error : errors.entrySet()) {
             assertThat(RespClient.exchange(nodes.port("a"), error.getKey() + "\n"))
                     .startsWith(error.getValue());

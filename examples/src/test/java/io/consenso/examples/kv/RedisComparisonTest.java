@@ -82,7 +82,8 @@ class RedisComparisonTest {
                 KvNode.storage().fsync(false).build(),
                 List.of(),
                 List.of(),
-                false, false));
+                false,
+                false));
         long deadline = System.nanoTime() + 60_000_000_000L;
         while (!RespClient.exchange(port, "CONFIG SET maxmemory 0\n").equals("+OK\r\n")) {
             assertThat(deadline - System.nanoTime())
@@ -243,8 +244,7 @@ class RedisComparisonTest {
         String ours = RespClient.exchange(port, "COMMAND\n");
         for (Verb verb : Verb.values()) {
             // Redis has changed the flags of ECHO within version 7, and that version has no conditional deletes.
-            if (verb.kind() != Verb.Kind.ADMINISTRATION
-                    && !List.of(Verb.ECHO, Verb.DELEX, Verb.DELIFEQ).contains(verb)) {
+            if (!List.of(Verb.ECHO, Verb.DELEX, Verb.DELIFEQ).contains(verb)) {
                 String theirs = RespClient.exchange(redisPort, "COMMAND INFO " + verb + "\n");
                 assertThat(ours).contains(theirs.replaceFirst("(?s)\\*1\r\n\\*10(.*?(:-?\\d+\r\n){3}).*", "*6$1"));
             }

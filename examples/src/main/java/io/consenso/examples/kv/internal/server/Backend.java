@@ -3,9 +3,6 @@
 package io.consenso.examples.kv.internal.server;
 
 import io.consenso.Bytes;
-import io.consenso.GroupAdmin;
-import io.consenso.Membership;
-import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Status;
 import io.consenso.runtime.Replica;
@@ -13,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -27,11 +23,6 @@ import java.util.function.Supplier;
  * @param batch runs an action and sends the commands and queries that it submits together
  * @param status returns the status of the replica
  * @param holds returns what commands wait for
- * @param members returns the members that the leader knows
- * @param transfer hands leadership over to another replica
- * @param changeMembership changes the members of the cluster
- * @param forceMembership does the same although too few of the new voters answer
- * @param replaceStorage replaces the lost storage of a member
  */
 public record Backend(
         String nodeId,
@@ -40,14 +31,8 @@ public record Backend(
         LongSupplier longestValueBytes,
         Consumer<Runnable> batch,
         Supplier<Status> status,
-        Supplier<List<String>> holds,
-        Supplier<CompletableFuture<Membership>> members,
-        Function<PeerId, CompletableFuture<?>> transfer,
-        Function<Membership, CompletableFuture<Membership>> changeMembership,
-        Function<Membership, CompletableFuture<Membership>> forceMembership,
-        Function<PeerId, CompletableFuture<Membership>> replaceStorage) {
+        Supplier<List<String>> holds) {
     public static Backend of(Replica replica, LongSupplier longestValueBytes) {
-        GroupAdmin admin = replica.admin();
         return new Backend(
                 replica.node().self().value(),
                 replica::propose,
@@ -55,11 +40,6 @@ public record Backend(
                 longestValueBytes,
                 replica::batch,
                 replica::status,
-                replica::holds,
-                admin::members,
-                admin::transferLeadership,
-                admin::changeMembership,
-                admin::forceMembership,
-                admin::replaceStorage);
+                replica::holds);
     }
 }

@@ -33,10 +33,10 @@ sealed interface Call {
     /** Work of the connection. It starts after the requests before it have started. */
     record Here(Action action) implements Call {}
 
-    /** Starts work whose future does not fail. */
+    /** Computes a reply without the store. */
     @FunctionalInterface
     interface Action {
-        CompletableFuture<Reply> start() throws Refusal;
+        Reply run() throws Refusal;
     }
 
     static Call of(Target target, KvCommand command) {
@@ -48,7 +48,7 @@ sealed interface Call {
     }
 
     static Call answered(Reply reply) {
-        return new Here(() -> CompletableFuture.completedFuture(reply));
+        return new Here(() -> reply);
     }
 
     /** Converts a request. The call of an invalid one returns the error. */

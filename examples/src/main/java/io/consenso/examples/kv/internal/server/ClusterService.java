@@ -29,9 +29,7 @@ final class ClusterService implements Service {
     private static final Session.Server SERVER = new Session.Server(
             "cluster",
             Stream.concat(
-                            Stream.of(Verb.values())
-                                    .filter(verb -> verb.kind() != Verb.Kind.ADMINISTRATION)
-                                    .map(Verb::describe),
+                            Stream.of(Verb.values()).map(Verb::describe),
                             Stream.of(
                                     Verb.describe("cluster", -2, "", 0, 0, 0),
                                     Verb.describe("asking", 1, "fast", 0, 0, 0),
@@ -67,7 +65,8 @@ final class ClusterService implements Service {
         String name = request.name();
         boolean isAsked = session.swapAsking(name.equals("ASKING") && request.size() == 1);
         return switch (name) {
-            case "CLUSTER" -> here(() -> new ClusterAnswers(backend.topology().get()).answer(request));
+            case "CLUSTER" ->
+                new Call.Here(() -> new ClusterAnswers(backend.topology().get()).answer(request));
             case "ASKING", "READONLY", "READWRITE" -> setMode(request, session);
             default -> call(Verb.of(request), request, session, clients, isAsked);
         };
@@ -88,24 +87,13 @@ final class ClusterService implements Service {
             throws Refusal {
         if (verb.kind() == Verb.Kind.STORE) {
             return store(verb, request, isAsked || (session.isReadOnly() && verb.isReadOnly()));
-        } else if (verb.kind() == Verb.Kind.ADMINISTRATION) {
-            throw new Refusal(
-                    "ERR partitions choose their members and leaders by themselves; change the list of --members");
         } else if (verb == Verb.INFO) {
             return Call.ofUsage(
                     node, true, answer -> Info.render(SERVER, sections(), clients, request, Usage.of(answer)));
         } else if (verb == Verb.CONFIG) {
             return Config.call(node, request, clients);
         }
-        return here(() -> session.answer(SERVER, verb, request));
-    }
-
-    private interface Answer {
-        Reply get() throws Refusal;
-    }
-
-    private static Call here(Answer answer) {
-        return new Call.Here(() -> CompletableFuture.completedFuture(answer.get()));
+        return new Call.Here(() -> session.answer(SERVER, verb, request));
     }
 
     private Map<String, Map<String, Object>> sections() {

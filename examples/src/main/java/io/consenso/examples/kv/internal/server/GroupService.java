@@ -10,7 +10,6 @@ import io.consenso.examples.kv.internal.store.Usage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Serves one group, which looks like a single Redis server. */
@@ -31,10 +30,6 @@ final class GroupService implements Service {
         Verb verb = Verb.of(request);
         if (verb.kind() == Verb.Kind.STORE) {
             return new Call.Store(group, KvRequests.translate(verb, request), false, KvRequests.finish(verb));
-        } else if (verb.kind() == Verb.Kind.ADMINISTRATION) {
-            return new Call.Here(() -> new Administration(backend)
-                    .run(verb, request)
-                    .exceptionally(failure -> Failures.reply(failure, verb == Verb.TRANSFER)));
         } else if (verb == Verb.INFO) {
             return Call.ofUsage(group, true, answer -> {
                 Optional<Usage> usage = Usage.of(answer);
@@ -43,7 +38,7 @@ final class GroupService implements Service {
         } else if (verb == Verb.CONFIG) {
             return Config.call(group, request, clients);
         }
-        return new Call.Here(() -> CompletableFuture.completedFuture(session.answer(SERVER, verb, request)));
+        return new Call.Here(() -> session.answer(SERVER, verb, request));
     }
 
     @Override

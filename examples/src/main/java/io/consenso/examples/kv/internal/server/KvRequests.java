@@ -64,25 +64,8 @@ final class KvRequests {
             case EXPIRE, PEXPIRE -> expire(request, verb == Verb.EXPIRE);
             case PERSIST -> new KvCommand(Op.PERSIST, args);
             case TTL, PTTL -> new KvCommand(Op.TTL, args.get(0), Bytes.ofLong(verb == Verb.TTL ? 1_000 : 1));
-            case MULTI,
-                    EXEC,
-                    DISCARD,
-                    UNWATCH,
-                    PING,
-                    ECHO,
-                    QUIT,
-                    INFO,
-                    TRANSFER,
-                    MEMBERS,
-                    ADDMEMBER,
-                    ADDWITNESS,
-                    REMOVEMEMBER,
-                    REPLACEDISK,
-                    HELLO,
-                    CLIENT,
-                    COMMAND,
-                    CONFIG,
-                    SELECT -> throw new IllegalArgumentException(verb + " is answered by the connection");
+            case MULTI, EXEC, DISCARD, UNWATCH, PING, ECHO, QUIT, INFO, HELLO, CLIENT, COMMAND, CONFIG, SELECT ->
+                throw new IllegalArgumentException(verb + " is answered by the connection");
         };
     }
 

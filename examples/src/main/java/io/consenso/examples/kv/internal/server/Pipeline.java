@@ -204,7 +204,7 @@ final class Pipeline {
             return false;
         }
         try {
-            action.start().thenAccept(reply -> complete(slot, reply));
+            complete(slot, action.run());
         } catch (Refusal refusal) {
             slot.reply = refusal.reply();
         }

@@ -55,12 +55,6 @@ public enum Verb {
     ECHO(2, Kind.CONNECTION, "loading stale fast"),
     QUIT(-1, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
     INFO(-1, Kind.CONNECTION, "loading stale"),
-    TRANSFER(2, Kind.ADMINISTRATION, "admin"),
-    MEMBERS(1, Kind.ADMINISTRATION, "admin"),
-    ADDMEMBER(3, Kind.ADMINISTRATION, "admin"),
-    ADDWITNESS(3, Kind.ADMINISTRATION, "admin"),
-    REMOVEMEMBER(-2, Kind.ADMINISTRATION, "admin"),
-    REPLACEDISK(2, Kind.ADMINISTRATION, "admin"),
     HELLO(-1, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
     CLIENT(-2, Kind.CONNECTION, ""),
     COMMAND(-1, Kind.CONNECTION, "loading stale"),
@@ -72,12 +66,10 @@ public enum Verb {
         /** It is a {@code KvCommand}. */
         STORE,
         /** It is about the connection or the server. */
-        CONNECTION,
-        /** It moves leadership or changes the members. */
-        ADMINISTRATION
+        CONNECTION
     }
 
-    /** Enough for the answer to INFO, COMMAND or MEMBERS. */
+    /** Enough for the answer to INFO or COMMAND. */
     static final int DESCRIPTION_BYTES = 4 << 10;
 
     /** The commands for other data types that redis-benchmark sends. */
@@ -119,7 +111,7 @@ public enum Verb {
     /** Returns whether the answer describes the server or its cluster, which takes a few kilobytes. */
     static boolean describesServer(Request request) {
         Verb verb = BY_NAME.get(request.name());
-        return verb == INFO || verb == COMMAND || (verb != null && verb.kind == Kind.ADMINISTRATION);
+        return verb == INFO || verb == COMMAND;
     }
 
     private static Refusal unknown(Request request) {

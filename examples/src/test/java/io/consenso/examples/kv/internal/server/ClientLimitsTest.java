@@ -56,12 +56,7 @@ class ClientLimitsTest {
             () -> FakeReplica.longestValueBytes(store),
             Runnable::run,
             null,
-            List::of,
-            null,
-            null,
-            null,
-            null,
-            null);
+            List::of);
 
     private final class Client extends ChannelOutboundHandlerAdapter {
         private final EmbeddedChannel channel = new EmbeddedChannel(this);

@@ -69,7 +69,7 @@ class RedisRulesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"HSET h f v", "GET", "KEYS *", "CONFIG SET maxmemory 1", "TRANSFER b", "WATCH k"})
+    @ValueSource(strings = {"HSET h f v", "GET", "KEYS *", "CONFIG SET maxmemory 1", "WATCH k"})
     void aRefusedCommandSpoilsItsTransaction(String line) throws IOException {
         assertThat(raw("MULTI\nINCR k\n" + line + "\nINCR k\nEXEC\n")).endsWith(ABORTED);
         assertThat(replica.commands()).isZero();

@@ -284,13 +284,6 @@ class RespServerTest {
     }
 
     @Test
-    void leadershipIsTransferredOnRequest() throws IOException {
-        assertThat(call("TRANSFER", "b")).isEqualTo("+OK\r\n");
-        assertThat(call("TRANSFER", "c")).isEqualTo("-CLUSTERDOWN c cannot lead now\r\n");
-        assertThat(call("TRANSFER", "no id")).startsWith("-ERR a peer id must have");
-    }
-
-    @Test
     void oversizedRequestsAreRefusedWhenTheyAreAnnounced() throws IOException {
         assertThat(raw("PING\r\n*2\r\n$3\r\nGET\r\n$536870912\r\n"))
                 .isEqualTo("+PONG\r\n-ERR Protocol error: invalid bulk length\r\n");
