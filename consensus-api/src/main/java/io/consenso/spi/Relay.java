@@ -3,9 +3,6 @@
 package io.consenso.spi;
 
 import io.consenso.ForeignText;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,35 +17,14 @@ import org.slf4j.Logger;
  *
  * <p>It is not enough that a virtual thread never blocks while it holds a lock. If it has to wait for the lock, it loses its
  * carrier. The lock then wakes only this thread, and all other waiters stay asleep until it has a carrier again. That holds
- * for the locks of {@code java.util.concurrent}, and from Java 24 on for monitors.
+ * for the locks of {@code java.util.concurrent} and for monitors.
  */
 final class Relay implements Executor {
     private static final Logger LOG = ForeignText.logger(Host.class);
     private static final long IDLE_NANOS = Duration.ofMillis(500).toNanos();
-    private static final @Nullable MethodHandle IS_VIRTUAL = findIsVirtual();
 
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable Thread> worker = new AtomicReference<>();
-
-    private static @Nullable MethodHandle findIsVirtual() {
-        try {
-            return MethodHandles.publicLookup()
-                    .findVirtual(Thread.class, "isVirtual", MethodType.methodType(boolean.class));
-        } catch (ReflectiveOperationException e) {
-            // This version of Java has no virtual threads.
-            return null;
-        }
-    }
-
-    static boolean isCallerVirtual() {
-        try {
-            return IS_VIRTUAL != null && (boolean) IS_VIRTUAL.invokeExact(Thread.currentThread());
-        } catch (Error e) {
-            throw e;
-        } catch (Throwable t) {
-            throw new IllegalStateException(t);
-        }
-    }
 
     @Override
     public void execute(Runnable task) {

@@ -245,7 +245,7 @@ final class SharedLane implements Host.Lane {
     private void awaitIdle(long nanosMax) {
         long start = System.nanoTime();
         boolean isInterrupted = false;
-        while (busy && runner != Thread.currentThread().getId()) {
+        while (busy && runner != Thread.currentThread().threadId()) {
             long waited = System.nanoTime() - start;
             if (waited >= nanosMax || (waited >= EXIT_CHECK_NANOS && isExiting(runner))) {
                 break;
@@ -331,7 +331,7 @@ final class SharedLane implements Host.Lane {
             task = waiting.poll();
         }
         busy = task != null;
-        runner = busy ? Thread.currentThread().getId() : 0;
+        runner = busy ? Thread.currentThread().threadId() : 0;
         if (closed) {
             notifyAll();
             endIfIdle();
@@ -350,7 +350,7 @@ final class SharedLane implements Host.Lane {
     /** Returns whether the thread is in {@link System#exit}. It never returns, and waits for all shutdown hooks. */
     private static boolean isExiting(long threadId) {
         return Thread.getAllStackTraces().entrySet().stream()
-                .filter(thread -> thread.getKey().getId() == threadId)
+                .filter(thread -> thread.getKey().threadId() == threadId)
                 .flatMap(thread -> Arrays.stream(thread.getValue()))
                 .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
                         && frame.getMethodName().equals("exit"));

@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class Surroundings {
     private static final Surroundings LIBRARY = new Surroundings(Surroundings.class.getClassLoader());
 
-    /** From this version of Java on, threads have no access control context. */
-    private static final int WITHOUT_ACCESS_CONTROL_VERSION = 24;
 
     /** Set while the thread is in {@link #callOnPlatformThread}. */
     private static final ThreadLocal<@Nullable Boolean> IN_CALL = new ThreadLocal<>();
@@ -211,10 +209,7 @@ public final class Surroundings {
     /** Returns a daemon thread that inherits nothing from the calling thread. */
     @SuppressWarnings("ThreadPriorityCheck") // replaces the inherited priority
     public Thread newThread(String name, Runnable task) {
-        Supplier<Thread> creation = () -> new Thread(rootGroup(), task, name, 0, false);
-        Thread thread = Runtime.version().feature() < WITHOUT_ACCESS_CONTROL_VERSION
-                ? withoutAccessControlContext(creation)
-                : creation.get();
+        Thread thread = new Thread(rootGroup(), task, name, 0, false);
         thread.setDaemon(true);
         thread.setPriority(Thread.NORM_PRIORITY);
         thread.setContextClassLoader(loader);
@@ -277,11 +272,6 @@ public final class Surroundings {
         });
     }
 
-    /** The context would keep the class loaders of all methods on the stack in memory. */
-    @SuppressWarnings("removal") // not called in versions that may lack it
-    private static Thread withoutAccessControlContext(Supplier<Thread> creation) {
-        return AccessController.doPrivileged((PrivilegedAction<Thread>) creation::get);
-    }
 
     /** Another group may limit the priority, handle exceptions, or be interrupted or destroyed by its application. */
     private static ThreadGroup rootGroup() {

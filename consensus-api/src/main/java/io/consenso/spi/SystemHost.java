@@ -25,7 +25,7 @@ final class SystemHost implements Host {
 
     /** @param factory creates the threads for lanes */
     SystemHost(ThreadFactory factory) {
-        this(factory, Relay::isCallerVirtual);
+        this(factory, () -> Thread.currentThread().isVirtual());
     }
 
     /** @param isVirtual tells whether the calling thread is a virtual one */

@@ -23,6 +23,9 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -43,6 +46,9 @@ public final class TypeCheck<J> {
 
     private static final List<Class<?>> OWN_ORDER =
             List.of(LinkedHashSet.class, LinkedHashMap.class, PriorityQueue.class, PriorityBlockingQueue.class);
+    /** Only these interfaces themselves are refused. A list is sequenced too, and keeps its order. */
+    private static final Set<Class<?>> SEQUENCED =
+            Set.of(SequencedCollection.class, SequencedSet.class, SequencedMap.class);
 
     private final TypeModel<J> model;
     private final Set<J> seen = new HashSet<>();
@@ -174,10 +180,8 @@ public final class TypeCheck<J> {
     private static void container(Class<?> type, String path) {
         String name = type.getName();
         AnnotationCheck.check(type);
-        // By name, because JDK 17 lacks SequencedCollection, SequencedSet and SequencedMap.
         require(
-                !name.startsWith("java.util.Sequenced")
-                        && OWN_ORDER.stream().noneMatch(ordered -> ordered.isAssignableFrom(type)),
+                !SEQUENCED.contains(type) && OWN_ORDER.stream().noneMatch(ordered -> ordered.isAssignableFrom(type)),
                 path,
                 name + " would lose its order; use a List, or a Set or Map if the order does not matter");
         require(type != IdentityHashMap.class, path, name + " does not compare its keys with equals");

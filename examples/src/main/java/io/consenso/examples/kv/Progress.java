@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import java.io.Console;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Shows a progress bar on a terminal, and otherwise only a line at the end. */
 final class Progress implements AutoCloseable {
@@ -12,8 +14,8 @@ final class Progress implements AutoCloseable {
     private final String what;
     private final long total;
 
-    @SuppressWarnings("SystemConsoleNull") // JDK 22 to 24 always have a console; there a file gets the bar too
-    private final boolean isTerminal = System.console() != null;
+    private final boolean isTerminal =
+            Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
 
     private final long began = System.nanoTime();
     private long done;

@@ -37,6 +37,6 @@ class EnginesTest {
 
     private static long allocatedBytes() {
         return ((ThreadMXBean) ManagementFactory.getThreadMXBean())
-                .getThreadAllocatedBytes(Thread.currentThread().getId());
+                .getThreadAllocatedBytes(Thread.currentThread().threadId());
     }
 }
