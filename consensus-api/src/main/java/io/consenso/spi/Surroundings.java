@@ -9,8 +9,6 @@ import io.consenso.Internal;
 import io.consenso.ReadMode;
 import io.consenso.Version;
 import io.consenso.internal.stack.StackProbe;
-import java.security.AccessController;
-import java.security.PrivilegedAction;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class Surroundings {
     private static final Surroundings LIBRARY = new Surroundings(Surroundings.class.getClassLoader());
 
-
-    /** Set while the thread is in {@link #callOnPlatformThread}. */
-    private static final ThreadLocal<@Nullable Boolean> IN_CALL = new ThreadLocal<>();
+    /** Bound while the thread is in {@link #callOnPlatformThread}. */
+    private static final ScopedValue<Boolean> IN_CALL = ScopedValue.newInstance();
 
     static {
         // Callers use these classes before a probe, and an overflow in a static initializer breaks a class for good.
-        var unused = List.of(ReadMode.LINEARIZABLE, Version.FIRST, EventPosition.FIRST, GroupPosition.ZERO);
+        var unused = List.of(
+                ReadMode.LINEARIZABLE, Version.FIRST, EventPosition.FIRST, GroupPosition.ZERO, IN_CALL.isBound());
         StackProbe.CALL
                 .failure()
                 .ifPresent(cause -> ForeignText.logger(Surroundings.class)
@@ -240,13 +238,8 @@ public final class Surroundings {
      */
     public static <T, E extends Exception> T callOnPlatformThread(Host host, Call<T, E> code) throws E {
         requireStack();
-        Boolean outer = IN_CALL.get();
-        IN_CALL.set(true);
-        try {
-            return host.isCallerVirtual() ? new PlatformCall<>(code).call() : code.call();
-        } finally {
-            IN_CALL.set(outer);
-        }
+        return ScopedValue.where(IN_CALL, true)
+                .call(() -> host.isCallerVirtual() ? new PlatformCall<>(code).call() : code.call());
     }
 
     /**
@@ -258,7 +251,7 @@ public final class Surroundings {
             StackProbe.CALL.require();
         } catch (StackOverflowError e) {
             // A call that consists of others, such as closing a node, uses the room that it has found at its start.
-            if (IN_CALL.get() == null) {
+            if (!IN_CALL.isBound()) {
                 throw e;
             }
         }
@@ -271,7 +264,6 @@ public final class Surroundings {
             return true;
         });
     }
-
 
     /** Another group may limit the priority, handle exceptions, or be interrupted or destroyed by its application. */
     private static ThreadGroup rootGroup() {

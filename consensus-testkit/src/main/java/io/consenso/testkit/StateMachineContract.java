@@ -62,7 +62,7 @@ public abstract class StateMachineContract {
     private static final int COMMANDS_ON_DISK = 40;
 
     /** The state machines that the running test must close. */
-    private static final ThreadLocal<List<HostedMachine>> HOSTED = ThreadLocal.withInitial(ArrayList::new);
+    private static final ScopedValue<List<HostedMachine>> HOSTED = ScopedValue.newInstance();
 
     /** For subclasses. */
     protected StateMachineContract() {}
@@ -136,11 +136,14 @@ public abstract class StateMachineContract {
     }
 
     private void runAndClose(Case test, long seed) throws Exception {
-        try {
-            test.run(workload(seed, COMMANDS), new SplittableRandom(seed));
-        } finally {
-            closeAll();
-        }
+        var unused = ScopedValue.where(HOSTED, new ArrayList<>()).call(() -> {
+            try {
+                test.run(workload(seed, COMMANDS), new SplittableRandom(seed));
+                return true;
+            } finally {
+                closeAll();
+            }
+        });
     }
 
     private Stream<DynamicTest> eachSeed(Case test) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LibraryCalls {
     /** A call may pass through a wrapper of the application, so its origin cannot be an argument. */
-    private static final ThreadLocal<@Nullable Call> CALL = new ThreadLocal<>();
+    private static final ScopedValue<Call> CALL = ScopedValue.newInstance();
 
     /** @param renewal the request on which the lease depends, if the origin is a renewal */
     private record Call(Origin origin, @Nullable Bytes renewal) {}
@@ -26,17 +26,16 @@ public final class LibraryCalls {
     /** Returns the origin of a request that this thread makes now. A call without bytes passes null. */
     @SuppressWarnings("ReferenceEquality") // another request may have the same bytes as the renewal
     public static Origin originOf(@Nullable Bytes request) {
-        Call call = CALL.get();
-        if (call == null) {
+        if (!CALL.isBound()) {
             return Origin.APPLICATION;
         }
+        Call call = CALL.get();
         return call.renewal() == null || call.renewal() == request ? call.origin() : Origin.BESIDE_RENEWAL;
     }
 
     /** Marks the request that the call makes on this thread. */
     public static <T> CompletableFuture<T> make(Supplier<CompletableFuture<T>> call) {
-        Call outer = CALL.get();
-        Bytes renewal = outer == null ? null : outer.renewal();
+        Bytes renewal = CALL.isBound() ? CALL.get().renewal() : null;
         return inside(renewal == null ? Origin.LIBRARY : Origin.RENEWAL, renewal, call);
     }
 
@@ -58,17 +57,12 @@ public final class LibraryCalls {
 
     private static <T> CompletableFuture<T> inside(
             Origin origin, @Nullable Bytes renewal, Supplier<CompletableFuture<T>> call) {
-        Call outer = CALL.get();
-        CALL.set(new Call(origin, renewal));
-        try {
-            CompletableFuture<T> future = call.get();
-            if (!origin.mayBlock()) {
-                // The caller may get a future that is derived from that of the request.
-                RequestFuture.markAsOfLibrary(future);
-            }
-            return future;
-        } finally {
-            CALL.set(outer);
+        CompletableFuture<T> future =
+                ScopedValue.where(CALL, new Call(origin, renewal)).call(call::get);
+        if (!origin.mayBlock()) {
+            // The caller may get a future that is derived from that of the request.
+            RequestFuture.markAsOfLibrary(future);
         }
+        return future;
     }
 }

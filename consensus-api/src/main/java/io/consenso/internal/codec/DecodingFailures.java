@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.codec;
 
-import java.lang.ref.WeakReference;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the exception of a row that could not be decoded. The exception cannot be wrapped, because
@@ -13,27 +14,34 @@ import java.util.stream.Stream;
  */
 public final class DecodingFailures {
     private static final int CAUSES_MAX = 16;
-    private static final ThreadLocal<WeakReference<Throwable>> LAST = new ThreadLocal<>();
+    /** The state machine stands between the table that fails and the caller that asks, so this cannot be an argument. */
+    private static final ScopedValue<DecodingFailures> CURRENT = ScopedValue.newInstance();
 
-    private DecodingFailures() {}
+    private @Nullable Throwable last;
 
-    /** Remembers and returns the exception. Use it only where a failed call leaves the state unchanged. */
+    /** Returns the exception, and records it if a caller watches. Use it only where a failed call leaves the state unchanged. */
     public static RuntimeException mark(RuntimeException failure) {
-        LAST.set(new WeakReference<>(failure));
+        if (CURRENT.isBound()) {
+            CURRENT.get().last = failure;
+        }
         return failure;
     }
 
-    /** Forgets the last failure of this thread. The JVM may throw the same instance for another reason. */
-    public static void clear() {
-        LAST.remove();
+    /** Runs calls of the state machine, and records the failures that they have on this thread. */
+    public <T> T watch(Supplier<T> calls) {
+        return ScopedValue.where(CURRENT, this).call(calls::get);
     }
 
-    /** Returns whether the last failure of this thread is the exception or one of its causes. */
-    public static boolean hasCaused(Throwable thrown) {
-        WeakReference<Throwable> last = LAST.get();
-        return last != null
-                && Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                        .limit(CAUSES_MAX)
-                        .anyMatch(last::refersTo);
+    /** Forgets the last failure. The JVM may throw the same instance for another reason. */
+    public void clear() {
+        last = null;
+    }
+
+    /** Returns whether the last failure is the exception or one of its causes. */
+    @SuppressWarnings("ReferenceEquality") // an exception may override equals
+    public boolean hasCaused(Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause -> cause == last);
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The query that runs on the calling thread. Queries share their views, so a view cannot know it. */
 public final class RunningQuery {
-    private static final ThreadLocal<@Nullable RunningQuery> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<RunningQuery> CURRENT = ScopedValue.newInstance();
 
     private final @Nullable Future<?> answer;
     private final HeapGuard heap = new HeapGuard();
@@ -20,29 +20,23 @@ public final class RunningQuery {
 
     /** Runs a query that is useless as soon as this future is done. Without a future, it has no deadline. */
     public static <T> T run(@Nullable Future<?> answer, Supplier<T> query) {
-        RunningQuery outer = CURRENT.get();
-        CURRENT.set(new RunningQuery(answer));
-        try {
-            return query.get();
-        } finally {
-            CURRENT.set(outer);
-        }
+        return ScopedValue.where(CURRENT, new RunningQuery(answer)).call(query::get);
     }
 
     /** Notes that the query of this thread, if there is one, has read this many bytes into the heap. */
     public static void noteRead(long bytes) {
-        RunningQuery query = CURRENT.get();
-        if (query != null) {
-            query.heap.noteRead(bytes);
+        if (CURRENT.isBound()) {
+            CURRENT.get().heap.noteRead(bytes);
         }
     }
 
     /** Throws if the query of this thread has passed its deadline, is cancelled, or has filled the heap. Reads no clock. */
     public static void requireMayContinue() {
-        RunningQuery query = CURRENT.get();
-        if (query == null) {
+        if (!CURRENT.isBound()) {
             return;
-        } else if (query.answer != null && query.answer.isDone()) {
+        }
+        RunningQuery query = CURRENT.get();
+        if (query.answer != null && query.answer.isDone()) {
             throw new ConsensusException.Overloaded("the query has passed its deadline, or is cancelled");
         }
         query.heap.requireRoom();

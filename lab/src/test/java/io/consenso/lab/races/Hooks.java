@@ -26,7 +26,7 @@ public final class Hooks {
         }
     };
 
-    private static final ThreadLocal<@Nullable Actor> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<@Nullable Actor> CURRENT = ScopedValue.newInstance();
     private static volatile Site[] sites = new Site[1024];
     private static int siteCount;
     private static volatile Detector detector = new Detector(new HashMap<>());
@@ -47,7 +47,7 @@ public final class Hooks {
 
     /** Returns a task that runs the body as its actor. */
     public static Runnable entered(@Nullable Object process, @Nullable Object lane, Runnable body) {
-        Actor outer = CURRENT.get();
+        Actor outer = current();
         Actor actor = process == null ? null : actorOf(detector.memoryOf(process), lane, body, outer);
         return () -> {
             // A nested task runs on the thread of its caller, so a poller would enter the locks that the caller holds.
@@ -59,13 +59,11 @@ public final class Hooks {
     }
 
     private static void runAs(@Nullable Actor actor, Runnable body) {
-        Actor outer = CURRENT.get();
-        CURRENT.set(actor);
-        try {
-            body.run();
-        } finally {
-            CURRENT.set(outer);
-        }
+        ScopedValue.where(CURRENT, actor).run(body);
+    }
+
+    private static @Nullable Actor current() {
+        return CURRENT.isBound() ? CURRENT.get() : null;
     }
 
     private static Actor actorOf(Memory memory, @Nullable Object lane, Runnable body, @Nullable Actor outer) {
@@ -80,14 +78,14 @@ public final class Hooks {
 
     /** Returns a task that sees all that its submitter has done so far. */
     public static Runnable submitted(Runnable task) {
-        Actor from = CURRENT.get();
+        Actor from = current();
         if (from == null) {
             return task;
         }
         VectorClock submission = new VectorClock();
         from.release(submission);
         return () -> {
-            Actor to = CURRENT.get();
+            Actor to = current();
             if (to != null && to.memory == from.memory) {
                 to.acquire(submission);
             }
@@ -97,7 +95,7 @@ public final class Hooks {
 
     /** A replica has started. These readings are polled until its process ends, also after the replica is closed. */
     public static void started(Map<String, Runnable> readings) {
-        Actor starter = CURRENT.get();
+        Actor starter = current();
         if (starter == null) {
             throw new IllegalStateException(
                     "a replica has started outside of a simulated process, so nothing polls it");
@@ -107,7 +105,7 @@ public final class Hooks {
 
     /** A receiver has subscribed. The transport sees all that happened before. */
     public static void subscribed() {
-        Actor from = CURRENT.get();
+        Actor from = current();
         if (from != null) {
             from.precede(from.memory.actor(Actor.TRANSPORT, Object::toString));
         }
@@ -115,7 +113,7 @@ public final class Hooks {
 
     /** A lane has ended. The actor that waited for it sees all that it did. */
     public static void closed(Object lane) {
-        Actor closer = CURRENT.get();
+        Actor closer = current();
         if (closer != null) {
             closer.memory.actor(lane, SimulatorProbes::nameOfLane).precede(closer);
         }
@@ -123,7 +121,7 @@ public final class Hooks {
 
     /** A plain field is read or written. */
     public static void field(@Nullable Object object, int site) {
-        Actor actor = CURRENT.get();
+        Actor actor = current();
         if (actor != null && object != null) {
             Site at = sites[site];
             detector.check(actor, actor.memory.variable(object, at.subject()), at);
@@ -146,7 +144,7 @@ public final class Hooks {
     }
 
     private static void order(@Nullable Object object, String subject, int site) {
-        Actor actor = CURRENT.get();
+        Actor actor = current();
         if (actor != null && object != null) {
             detector.order(actor, actor.memory.variable(object, subject), sites[site]);
         }
@@ -154,7 +152,7 @@ public final class Hooks {
 
     /** A method of a collection, a future or another concurrent object is called. */
     public static void container(@Nullable Object object, int site) {
-        Actor actor = CURRENT.get();
+        Actor actor = current();
         if (actor == null || object == null) {
             return;
         }
@@ -168,7 +166,7 @@ public final class Hooks {
 
     /** A collection is stored in a field, which gives it its name. */
     public static void stored(@Nullable Object collection, String field, boolean isRacy) {
-        Actor actor = CURRENT.get();
+        Actor actor = current();
         if (actor != null && collection != null) {
             Variable content = actor.memory.variable(collection, CONTENT);
             content.name = field;

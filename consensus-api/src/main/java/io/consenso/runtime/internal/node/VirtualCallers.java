@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VirtualCallers {
     /** Where the current thread submits a batch. */
-    private static final ThreadLocal<@Nullable VirtualCallers> BATCH = new ThreadLocal<>();
+    private static final ScopedValue<VirtualCallers> BATCH = ScopedValue.newInstance();
 
     /** A batch may wait for its own request by mistake. The deadline is checked only after the submission. */
     private static final long BATCH_NANOS_MAX = Duration.ofMillis(100).toNanos();
@@ -105,7 +105,7 @@ public final class VirtualCallers {
             forget(request);
             throw e;
         }
-        if (BATCH.get() != this || closed != null) {
+        if (!isBatch() || closed != null) {
             wake();
         } else if (!isWatched.get() && isWatched.compareAndSet(false, true)) {
             lane.after(BATCH_NANOS_MAX, () -> {
@@ -126,16 +126,17 @@ public final class VirtualCallers {
             together.accept(action);
             return;
         }
-        VirtualCallers outer = BATCH.get();
-        BATCH.set(this);
         try {
-            action.run();
+            ScopedValue.where(BATCH, this).run(action);
         } finally {
-            BATCH.set(outer);
-            if (outer != this) {
+            if (!isBatch()) {
                 wake();
             }
         }
+    }
+
+    private boolean isBatch() {
+        return BATCH.isBound() && BATCH.get() == this;
     }
 
     private void wake() {

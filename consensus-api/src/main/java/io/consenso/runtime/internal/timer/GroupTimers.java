@@ -73,31 +73,39 @@ public final class GroupTimers extends LoopTask {
 
     /** Applies the commands of the timers that are due. Returns the ordinal of the next command. */
     public int fire(long index, int firstOrdinal, long timeMillis, long seed, Consumer<Timer> onParked) {
-        for (int ordinal = firstOrdinal; ; ordinal++) {
-            Timer timer = timers.pollDue(timeMillis);
-            if (timer == null) {
-                return ordinal;
-            }
-            Command command = new Command(index, ordinal, timeMillis, seed, 0, timer.command());
-            lastFired = timer.name();
-            DecodingFailures.clear();
-            apply.calls().applyWithoutCaller(command, thrown -> {
-                boolean isParked =
-                        isDecodingFailure(timer, thrown) && !LegacyRule.NO_PARKED_TIMERS.appliesTo(apply.version());
-                if (isParked) {
-                    // A retry after a pause could fall into the rollout of the correction, where the builds differ.
-                    timers.park(timer);
-                    onParked.accept(timer);
-                }
-                failures.add(timer, index, thrown, isParked);
-            });
+        Timer first = timers.pollDue(timeMillis);
+        if (first == null) {
+            return firstOrdinal;
         }
+        var decoding = new DecodingFailures();
+        return decoding.watch(() -> {
+            int ordinal = firstOrdinal;
+            for (Timer timer = first; timer != null; timer = timers.pollDue(timeMillis)) {
+                fire(timer, new Command(index, ordinal++, timeMillis, seed, 0, timer.command()), decoding, onParked);
+            }
+            return ordinal;
+        });
+    }
+
+    private void fire(Timer timer, Command command, DecodingFailures decoding, Consumer<Timer> onParked) {
+        lastFired = timer.name();
+        decoding.clear();
+        apply.calls().applyWithoutCaller(command, thrown -> {
+            boolean isParked = isDecodingFailure(timer, thrown, decoding)
+                    && !LegacyRule.NO_PARKED_TIMERS.appliesTo(apply.version());
+            if (isParked) {
+                // A retry after a pause could fall into the rollout of the correction, where the builds differ.
+                timers.park(timer);
+                onParked.accept(timer);
+            }
+            failures.add(timer, command.index(), thrown, isParked);
+        });
     }
 
     /** Throws if the manifest refuses this build. The halt keeps the timer, because the next start repeats the entry. */
-    private boolean isDecodingFailure(Timer timer, Exception thrown) {
+    private boolean isDecodingFailure(Timer timer, Exception thrown, DecodingFailures decoding) {
         return (manifest != null && !manifest.check(timer))
-                || DecodingFailures.hasCaused(thrown)
+                || decoding.hasCaused(thrown)
                 || (thrown instanceof ConsensusException.Rejected
                         && Admission.REFUSAL.toUtf8().equals(thrown.getMessage()));
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The commands and queries that were submitted on this replica. Wakes the loop lane for them. Any thread. */
 public final class LocalRequests {
     /** Where the current thread submits a batch. */
-    private static final ThreadLocal<@Nullable LocalRequests> BATCH = new ThreadLocal<>();
+    private static final ScopedValue<LocalRequests> BATCH = ScopedValue.newInstance();
 
     /** How often the loop lane looks for lost messages while requests are open. */
     private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
@@ -32,9 +32,8 @@ public final class LocalRequests {
     static {
         // A replica applies and restores in a batch, so it needs no other note on the thread.
         Leases.declareWith(() -> {
-            LocalRequests caller = BATCH.get();
-            if (caller != null && caller.turns() == null) {
-                caller.whenLeasesDeclared.run();
+            if (BATCH.isBound() && BATCH.get().turns() == null) {
+                BATCH.get().whenLeasesDeclared.run();
             }
         });
     }
@@ -250,16 +249,16 @@ public final class LocalRequests {
 
     /** Runs the action and wakes the loop lane once for all requests that it submits. */
     public <E extends Exception> void batch(Action<E> action) throws E {
-        LocalRequests outer = BATCH.get();
-        if (outer == this) {
+        if (isBound()) {
             action.run();
             return;
         }
-        BATCH.set(this);
         try {
-            action.run();
+            var unused = ScopedValue.where(BATCH, this).call(() -> {
+                action.run();
+                return true;
+            });
         } finally {
-            BATCH.set(outer);
             boolean hasCommands = proposals.endBatch();
             if (reads.endBatch() || hasCommands) {
                 loop.accept(Wake.NOW);
@@ -270,7 +269,11 @@ public final class LocalRequests {
     /** Returns whether the calling thread is in a batch, as the callbacks that hold up the apply lane are. */
     public boolean isBatch() {
         CallbackTurns turns = turns();
-        return BATCH.get() == this || (turns != null && turns.isCallerAwaited());
+        return isBound() || (turns != null && turns.isCallerAwaited());
+    }
+
+    private boolean isBound() {
+        return BATCH.isBound() && BATCH.get() == this;
     }
 
     public CommitTime commitTime() {

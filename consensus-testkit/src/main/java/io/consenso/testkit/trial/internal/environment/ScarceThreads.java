@@ -13,8 +13,8 @@ import java.util.function.BooleanSupplier;
  * this task, as on {@link Host#system()}.
  */
 final class ScarceThreads extends ForwardingHost implements AuditingHost {
-    /** Whether this thread runs a task of this host. */
-    private static final ThreadLocal<Boolean> IN_TASK = ThreadLocal.withInitial(() -> false);
+    /** Bound while this thread runs a task of such a host. */
+    private static final ScopedValue<Boolean> IN_TASK = ScopedValue.newInstance();
 
     private final BooleanSupplier isScarce;
     private boolean isOver;
@@ -66,21 +66,17 @@ final class ScarceThreads extends ForwardingHost implements AuditingHost {
         }
 
         private void requireThread() {
-            if (!isOver && IN_TASK.get() && isScarce.getAsBoolean()) {
+            if (!isOver && IN_TASK.isBound() && isScarce.getAsBoolean()) {
                 isOver = true;
                 throw new OutOfMemoryError("no thread for a task (injected by the trial)");
             }
         }
 
         private void run(Runnable task) {
-            boolean before = IN_TASK.get();
-            IN_TASK.set(true);
             try {
-                task.run();
+                ScopedValue.where(IN_TASK, true).run(task);
             } catch (OutOfMemoryError e) {
                 // The lane continues with the next task.
-            } finally {
-                IN_TASK.set(before);
             }
         }
     }
