@@ -105,7 +105,7 @@ public interface GroupAdmin {
      * <p>Commands continue meanwhile. Each member rewrites its state, which takes time and as much free space as the state.
      * Of the states in files, only a {@code RocksStateMachine} can be erased.
      *
-     * <p>The call is refused while the members change, or if one does not answer . If a member fails
+     * <p>The call is refused while the members change, or if one does not answer. If a member fails
      * later, or must keep expired data, so does the future, with {@link ConsensusException.OutcomeUnknown}. The message names these members. It is
      * always safe to repeat the call.
      */

@@ -5,7 +5,6 @@ package io.consenso;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The consistency of a query: which commands it sees at least. */
 public final class ReadMode {
@@ -87,8 +86,7 @@ public final class ReadMode {
 
     /**
      * Returns this mode with a deadline of its own, in place of the {@code requestTimeout} of the replica or the client. When
-     * it passes, the query fails, and the next read of a {@code TableView} on its thread throws. A member of release 0.3 or
-     * older applies its own deadline to the query of a client.
+     * it passes, the query fails, and the next read of a {@code TableView} on its thread throws.
      *
      * <p>As at the {@code requestTimeout}, a query that no leader has confirmed yet fails with {@link
      * ConsensusException.NotLeader}, also in a healthy group. Later it fails with {@link ConsensusException.Overloaded}.
@@ -130,9 +128,6 @@ public final class ReadMode {
     public boolean trustsLease() {
         return trustsLease;
     }
-
-
-
 
     @Override
     public boolean equals(Object other) {

@@ -43,7 +43,7 @@ final class Divergences {
         }
     }
 
-    /** Returns the reports of a member. There are none if it does not answer, or has an older build. */
+    /** Returns the reports of a member. There are none if it does not answer. */
     static CompletableFuture<List<Report>> ask(Admin admin, PeerId member) {
         return admin.divergences(member)
                 .orTimeout(ANSWER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)

@@ -125,22 +125,12 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
 
         /** Returns the health without the explanations and the advice that follow the problem. */
         String problem() {
-            return isReady() ? READY : parts().findFirst().orElseThrow();
+            return isReady() ? READY : findings.getFirst();
         }
 
         /** Returns the advice, and what the health says after the problem. */
         Stream<String> remarks() {
-            return parts().skip(isReady() ? 0 : 1);
-        }
-
-        /** Release 0.5 and older ones send no findings, but only the joined texts. */
-        private Stream<String> parts() {
-            if (!findings.isEmpty()) {
-                return findings.stream();
-            }
-            return Stream.concat(
-                    isReady() ? Stream.empty() : Stream.of(health.split("; ", 2)),
-                    Stream.ofNullable(advice).filter(text -> !health.contains(text)));
+            return findings.stream().skip(isReady() ? 0 : 1);
         }
 
         String migrationLine() {

@@ -8,9 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Collects the advice of members, so that a status can print each piece once. */
 final class MemberAdvice {
@@ -18,12 +15,9 @@ final class MemberAdvice {
     private final Map<String, Set<String>> advisers = new LinkedHashMap<>();
 
     static MemberAdvice of(List<GroupStatus.Row> members) {
-        List<String> all = members.stream().flatMap(GroupStatus.Row::remarks).toList();
         var advice = new MemberAdvice();
         for (GroupStatus.Row row : members) {
-            row.remarks()
-                    .flatMap(text -> row.findings().isEmpty() ? pieces(text, all) : Stream.of(text))
-                    .forEach(piece -> advice.add(piece, Set.of(row.id())));
+            row.remarks().forEach(piece -> advice.add(piece, Set.of(row.id())));
         }
         return advice;
     }
@@ -52,20 +46,5 @@ final class MemberAdvice {
                 .filter(each -> isShown.test(each.getKey()))
                 .map(each -> "Advice of " + String.join(", ", each.getValue()) + ": " + each.getKey())
                 .toList();
-    }
-
-    /** Splits a text of release 0.5 or older that begins or ends with the advice of another member, or quotes it. */
-    private static Stream<String> pieces(String text, List<String> all) {
-        for (String other : all) {
-            if (text.startsWith(other + "; ")) {
-                return Stream.of(other, text.substring(other.length() + 2)).flatMap(part -> pieces(part, all));
-            }
-            Matcher end = Pattern.compile("; (\\S+ says: )?" + Pattern.quote(other) + "$")
-                    .matcher(text);
-            if (end.find()) {
-                return Stream.of(text.substring(0, end.start()), other).flatMap(part -> pieces(part, all));
-            }
-        }
-        return Stream.of(text);
     }
 }

@@ -19,8 +19,8 @@ final class MemberText {
     }
 
     /**
-     * Returns the address of a new member as a group stores it. Call this before the request is sent: a leader with an
-     * older build would store a mistyped address. An empty text selects the address that each transport was given.
+     * Returns the address of a new member as a group stores it. An empty text selects the address that each transport
+     * was given.
      *
      * @throws IllegalArgumentException if the text is no address
      */

@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class GroupStatusTest {
-    /** Returns the row of a member that runs release 0.5. */
-    private static GroupStatus.Row row(String id, String role, String health, @Nullable Integer tolerated) {
-        return row(id, role, health, "start d", tolerated, null, List.of());
+    /** Returns the row of a member that has these problems, and advises to start d. */
+    private static GroupStatus.Row row(String id, String role, @Nullable Integer tolerated, String... problems) {
+        List<String> findings =
+                Stream.concat(Stream.of(problems), Stream.of("start d")).toList();
+        String health = problems.length == 0 ? "ready" : String.join("; ", problems);
+        return row(id, role, health, "start d", tolerated, null, findings);
     }
 
     private static GroupStatus.Row row(
@@ -29,7 +33,7 @@ class GroupStatusTest {
     }
 
     @Test
-    void findingsStayWholeBesideTheJoinedTextOfAnOlderMember() {
+    void findingsStayWhole() {
         List<String> ofA = List.of("start d", "it is full; enlarge it");
         List<String> ofB = List.of("halted: x; y", "it is full", "start d");
         GroupStatus status = new GroupStatus(
@@ -37,7 +41,7 @@ class GroupStatusTest {
                 List.of(
                         row("a", "leader", "ready", String.join("; ", ofA), null, null, ofA),
                         row("b", "follower", String.join("; ", ofB), "start d", null, null, ofB),
-                        row("c", "follower", "no leader; start d; it is full", null)));
+                        row("c", "follower", null, "no leader", "it is full")));
         assertThat(status.lines().get(2)).endsWith("halted: x; y");
         assertThat(status.lines())
                 .hasSize(7)
@@ -81,9 +85,9 @@ class GroupStatusTest {
         GroupStatus status = new GroupStatus(
                 "kv",
                 List.of(
-                        row("a", "leader", "ready", 0),
-                        row("b", "follower", "ready", null),
-                        row("c", "follower", "the disk hangs; start d", null),
+                        row("a", "leader", 0),
+                        row("b", "follower", null),
+                        row("c", "follower", null, "the disk hangs"),
                         GroupStatus.Row.silent(PeerId.of("d"), null)));
 
         assertThat(status.lines())
@@ -91,20 +95,6 @@ class GroupStatusTest {
                 .endsWith("Further failures that the group tolerates: 0", "Advice of a, b, c: start d");
         assertThat(status.lines().get(3)).endsWith("the disk hangs");
         assertThat(status.exitCode()).isEqualTo(Consenso.DEGRADED);
-    }
-
-    @Test
-    void adviceThatAMemberExtendsOrQuotesIsNotRepeated() {
-        GroupStatus status = new GroupStatus(
-                "kv",
-                List.of(
-                        row("a", "leader", "ready", null),
-                        row("b", "follower", "no leader; start d; check the clock", null),
-                        row("c", "follower", "no member; waits; a says: start d", null)));
-
-        assertThat(status.lines())
-                .hasSize(7)
-                .endsWith("Advice of a, b, c: start d", "Advice of b: check the clock", "Advice of c: waits");
     }
 
     @Test

@@ -95,7 +95,7 @@ public final class Admin implements GroupAdmin {
                 answer -> decode.apply(answer.reply().getStatus()));
     }
 
-    /** Returns the ids of the group and of its history, according to the leader. Empty if it has an older build. */
+    /** Returns the ids of the group and of its history, according to the leader. Empty if it does not know them yet. */
     public CompletableFuture<Optional<GroupIdentity>> identity() {
         return client.call(
                 ClientFrame.newRequest().setStatus(true),

@@ -27,12 +27,11 @@ import org.jspecify.annotations.Nullable;
  * only if the first one has said that it does not lead. Client lane only.
  *
  * <p>If a reply is late, the client asks the replica whether it still has the request. That answer travels behind the
- * reply, so a slow connection carries nothing twice. An older replica only answers with its location. It then gets the
- * request again, and ignores it if it is in progress.
+ * reply, so a slow connection carries nothing twice.
  *
  * <p>A slow query that followed the leader would block one member after the other. So when a query gets another target,
  * the client first asks its replica to withdraw it. The replica does so unless the query has begun. If the replica is
- * silent, or too old to understand the question, the query moves after a short time.
+ * silent, the query moves after a short time.
  *
  * <p>A query that fills the heap first pauses its member, and may then halt it. So a query that has begun stays with a
  * silent member whose process still exists, and fails if that member halts for lack of memory.
@@ -355,7 +354,6 @@ final class Calls {
 
     /** Repeats the requests that the replica may have lost, according to a location that it has sent after them. */
     private void onLocation(PeerId from, ClientReply reply, long nowNanos) {
-        boolean isOlderBuild = !reply.getLocation().hasAwaited();
         Set<Long> missing = Set.copyOf(reply.getLocation().getAwaited().getMissingList());
         Set<Long> running = Set.copyOf(reply.getLocation().getAwaited().getRunningList());
         for (Call call : open.values()) {
@@ -367,13 +365,13 @@ final class Calls {
             call.isBacklogged =
                     call.request.hasQuery() && reply.getLocation().getAwaited().getBacklog();
             boolean isMissing = missing.contains(call.request.getId());
-            boolean isConfirmed = isOlderBuild || (!isMissing && reply.getId() == call.question.getAsLong());
+            boolean isConfirmed = !isMissing && reply.getId() == call.question.getAsLong();
             if (running.contains(call.request.getId())) {
                 call.hasBegun = true;
                 call.unconfirmedSinceNanos = OptionalLong.empty();
             } else if (call.isWithdrawing) {
                 call.isDeclined |= isMissing;
-            } else if (isOlderBuild || isMissing) {
+            } else if (isMissing) {
                 send(call, nowNanos);
             }
             if (isConfirmed && !call.isWithdrawing) {

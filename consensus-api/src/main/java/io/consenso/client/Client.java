@@ -172,7 +172,7 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     /**
      * Returns the names of the groups that serve clients on the first node that answers. Fails with {@link
-     * ConsensusException.NotLeader} if none answers within the request timeout. A node with an older build does not.
+     * ConsensusException.NotLeader} if none answers within the request timeout.
      *
      * @throws IllegalStateException if another such call is in progress on the transport
      */
@@ -199,7 +199,7 @@ public final class Client implements GroupCalls, AutoCloseable {
      * {@inheritDoc}
      *
      * <p>If the leader has not reported this version yet, the client asks it first, and later commands wait for that round
-     * trip. A leader of release 0.3 or older reports none, so a command with a version above 1 then fails, too.
+     * trip.
      */
     @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
@@ -229,8 +229,7 @@ public final class Client implements GroupCalls, AutoCloseable {
      * future fails with {@link ConsensusException.Rejected}.
      *
      * <p>If the leader changes, a query that still waits goes to the new one. A query that has begun stays with its member,
-     * unless that member declines it, loses its connection or stops answering. A member of release 0.5 or older does not
-     * report what has begun, so all its queries go to the new leader.
+     * unless that member declines it, loses its connection or stops answering.
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
@@ -255,16 +254,10 @@ public final class Client implements GroupCalls, AutoCloseable {
                 ClientRequest.newBuilder().setQuery(request),
                 Routes::any,
                 mode.timeout().orElse(options.requestTimeout()),
-                answer -> valueOf(answer, mode));
+                Client::valueOf);
     }
 
-    private static Bytes valueOf(Calls.Answer answer, ReadMode mode) {
-        // An older build ignores the history of a position. Its group has no id.
-        if (!answer.reply().hasIdentity()
-                && mode.history().filter(named -> named.groupId() != 0).isPresent()) {
-            throw new ConsensusException.Rejected(
-                    "the position is of another group than this replica, whose build is older");
-        }
+    private static Bytes valueOf(Calls.Answer answer) {
         // A transport may keep many frames in one array.
         return Bytes.wrap(answer.value().toArray());
     }

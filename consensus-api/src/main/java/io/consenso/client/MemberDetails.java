@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** All that a member has reported about itself and its group. With an older build, only the status has a value. */
+/** All that a member has reported about itself and its group. */
 public final class MemberDetails {
     private final MemberStatus status;
     private final Optional<Version> build;
@@ -51,8 +51,7 @@ public final class MemberDetails {
         version = report.hasVersion() ? Optional.of(EntryCodec.fromProto(report.getVersion())) : Optional.empty();
         advice = line(report.hasAdvice(), report.getAdvice());
         findings = report.getFindingsList().stream().map(ForeignText::line).toList();
-        // Release 0.5 says it only in words.
-        isOutside = findings.isEmpty() ? report.getProblem().startsWith("not a member") : report.getOutside();
+        isOutside = report.getOutside();
         toleratedFailures =
                 report.hasToleratedFailures() ? OptionalInt.of(report.getToleratedFailures()) : OptionalInt.empty();
         overruledReplies =
@@ -85,12 +84,12 @@ public final class MemberDetails {
         return status;
     }
 
-    /** Returns the newest version that the build of the member supports. Empty if it runs release 0.4 or older. */
+    /** Returns the newest version that the build of the member supports. */
     public Optional<Version> buildVersion() {
         return build;
     }
 
-    /** Returns the version that is in effect on the member. Empty for a witness, and for release 0.4 or older. */
+    /** Returns the version that is in effect on the member. Empty for a witness. */
     public Optional<Version> version() {
         return version;
     }
@@ -102,7 +101,7 @@ public final class MemberDetails {
 
     /**
      * Returns the parts of the health and of the advice, each once. If the member is not ready, the first one is its main
-     * problem. Empty if it runs release 0.5 or older.
+     * problem.
      */
     public List<String> findings() {
         return findings;
@@ -118,7 +117,7 @@ public final class MemberDetails {
         return toleratedFailures;
     }
 
-    /** Returns the lag of each learner. Empty unless the member leads, and for release 0.6 or older. */
+    /** Returns the lag of each learner. Empty unless the member leads. */
     public List<LearnerLag> learnerLags() {
         return learnerLags;
     }

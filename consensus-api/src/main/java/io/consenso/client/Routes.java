@@ -125,11 +125,11 @@ final class Routes {
     }
 
     Optional<PeerId> forwarderToLeader() {
-        return find(location -> location.getForwards() && location.getKnowsLeader());
+        return find(Location::getKnowsLeader);
     }
 
     Optional<PeerId> forwarder() {
-        return forwarderToLeader().or(() -> find(Location::getForwards));
+        return forwarderToLeader().or(() -> find(location -> true));
     }
 
     /** A replica without a leader may be left from an earlier history, so a new client first looks for a leader. */
@@ -234,7 +234,8 @@ final class Routes {
                 named.add(member);
                 watch.expect(member);
             } catch (IllegalArgumentException e) {
-                // An older build has stored a mistyped address. The client must work, so that it can be corrected.
+                // An earlier release may have stored a mistyped address. The client must work, so that it can be
+                // corrected.
                 if (misaddressed.add(member)) {
                     LOG.warn(
                             "client of {}: cannot use the address of {}; correct it in the group: {}",
@@ -369,8 +370,7 @@ final class Routes {
 
     private String silence() {
         boolean isList = group.equals(GroupDirectory.NAME);
-        String guess = "check the addresses, the names, TLS and servesClients"
-                + (isList ? ". A node with an older build answers only if you name the group" : "");
+        String guess = "check the addresses, the names, TLS and servesClients";
         return (isList ? "no node lists its groups" : "no member of group " + ForeignText.quoted(group) + " answers")
                 + refusal() + "; " + Silence.explain(transport, searched, guess);
     }

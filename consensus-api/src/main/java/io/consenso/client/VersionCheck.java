@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 
 /**
  * Finds out whether the group has the version that a command needs. The client decides this before it sends the command,
- * because an older leader would ignore a version in the request.
+ * because the request carries no version.
  *
  * <p>The version never falls, so any report of the leader can allow a command. Only the answer to a question that was sent
  * after the submission can refuse it. Ask only while the session is open: the leader has then applied all entries of
@@ -48,11 +48,8 @@ final class VersionCheck {
     }
 
     ConsensusException refusal(int version) {
-        int reported = routes.leaderVersion();
-        return new ConsensusException.NotSupported("the command needs version " + version + " on all members, but "
-                + (reported == 0
-                        ? "the leader has an older build, which does not report the version of the group"
-                        : "the group has version " + reported));
+        return new ConsensusException.NotSupported("the command needs version " + version
+                + " on all members, but the group has version " + routes.leaderVersion());
     }
 
     /** Asks the leader, or repeats the open question if that is due. */

@@ -108,7 +108,6 @@ public final class GroupErasure {
         if (prepared.values().stream().noneMatch(EraseReply::getHasExpiringData)) {
             return;
         }
-
         Map<Long, List<PeerId>> byRetention = new TreeMap<>();
         new TreeMap<>(prepared).forEach((member, reply) -> {
             if (reply.hasHasExpiringData()) {

@@ -151,11 +151,8 @@ public record ClientFrame(ClientRequest request, Bytes query) {
         };
     }
 
-    /** Returns the exception for a refused change. Release 0.5 says only in words that a consumer does not exist. */
+    /** Returns the exception for a refused change. */
     public static ConsensusException.ChangeRefused refusal(ClientFailure failure) {
-        String message = ForeignText.line(failure.getMessage());
-        return new ConsensusException.ChangeRefused(
-                message,
-                failure.hasNotFound() ? failure.getNotFound() : message.startsWith("the group has no consumer"));
+        return new ConsensusException.ChangeRefused(ForeignText.line(failure.getMessage()), failure.getNotFound());
     }
 }

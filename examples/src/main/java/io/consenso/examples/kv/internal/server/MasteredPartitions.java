@@ -158,10 +158,7 @@ final class MasteredPartitions {
         long next = inner != 0
                 ? partition
                 : mastered.stream().filter(each -> each > partition).findFirst().orElse(0);
-        // A node of 0.4 returns more bits. Without them, the scan may repeat a key, but skips none.
-        return page(
-                (next << SnapshotMap.CURSOR_BITS) | (inner & SnapshotMap.CURSOR_MASK),
-                page.items().get(1));
+        return page((next << SnapshotMap.CURSOR_BITS) | inner, page.items().get(1));
     }
 
     private static Reply page(long cursor, Reply keys) {

@@ -4,7 +4,6 @@ package io.consenso.tests.runtime.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
@@ -13,8 +12,6 @@ import io.consenso.client.Admin;
 import io.consenso.client.Client;
 import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.Backup;
-import io.consenso.runtime.proto.ClientReply;
-import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
@@ -78,15 +75,7 @@ class RemoteCallTest extends RemoteTest {
 
     @Test
     void aSnapshotOutlastsTheTimeoutWhileTheMemberWorksOnIt() {
-        assertSlowSnapshotSucceeds(start(1));
-    }
-
-    @Test
-    void aSnapshotOutlastsTheTimeoutOnAnOlderMember() {
-        assertSlowSnapshotSucceeds(startOlderMember());
-    }
-
-    private void assertSlowSnapshotSucceeds(PeerId only) {
+        PeerId only = start(1);
         limits = limits.withRequestTimeout(Duration.ofSeconds(1));
         execute("a");
         hooks(only).writing = () -> node(only).takes(Duration.ofSeconds(8));
@@ -96,45 +85,9 @@ class RemoteCallTest extends RemoteTest {
         assertThat(hooks(only).snapshots).isEqualTo(1);
     }
 
-    /** Starts a member that does not say which requests it has. */
-    private PeerId startOlderMember() {
-        prepare(1, 1);
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
-                    @Override
-                    public void send(String group, PeerId to, Frame frame) {
-                        super.send(group, to, to.equals(REMOTE) ? withoutAwaited(frame) : frame);
-                    }
-                })
-                .start();
-        return cluster.awaitLeader(SOON);
-    }
-
-    private static Frame withoutAwaited(Frame frame) {
-        try {
-            ClientReply.Builder reply =
-                    ClientReply.parseFrom(Bytes.concat(frame.parts()).asByteBuffer()).toBuilder();
-            if (reply.hasLocation()) {
-                reply.getLocationBuilder().clearAwaited();
-            }
-            return Frame.of(Bytes.wrap(reply.build().toByteArray()));
-        } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError(e);
-        }
-    }
-
     @Test
     void aLostQueryIsSentAgain() {
         start(1);
-        assertLostQueryIsAnswered();
-    }
-
-    @Test
-    void aLostQueryIsSentAgainToAnOlderMember() {
-        startOlderMember();
-        assertLostQueryIsAnswered();
-    }
-
-    private void assertLostQueryIsAnswered() {
         execute("a");
         simulation
                 .network()

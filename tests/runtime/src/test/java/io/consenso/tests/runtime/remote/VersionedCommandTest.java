@@ -4,16 +4,12 @@ package io.consenso.tests.runtime.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Schema;
-import io.consenso.forwarding.ForwardingTransport;
-import io.consenso.runtime.proto.ClientReply;
-import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import java.util.HashMap;
 import java.util.List;
@@ -108,25 +104,6 @@ class VersionedCommandTest extends RemoteTest {
     }
 
     @Test
-    void aLeaderThatReportsNoVersionGetsNoSuchCommand() {
-        options.version(2);
-        prepare(1, 1);
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
-                    @Override
-                    public void send(String group, PeerId to, Frame frame) {
-                        super.send(group, to, to.equals(REMOTE) ? withoutVersion(frame) : frame);
-                    }
-                })
-                .start();
-        PeerId only = cluster.awaitLeader(SOON);
-        awaitVersion(2);
-
-        assertRefused(submit("new", 2), "the leader has an older build");
-        cluster.await(submit("old", 1), SOON);
-        assertThat(texts(only)).containsExactly("old");
-    }
-
-    @Test
     void aTypedCallerHasThePositionOfItsCommands() {
         PeerId follower = others(startWith(1)).get(0);
         cluster.await(submit("a", 1), SOON);
@@ -179,18 +156,5 @@ class VersionedCommandTest extends RemoteTest {
         assertThat(failureOf(answer))
                 .isInstanceOf(ConsensusException.NotSupported.class)
                 .hasMessageContaining(reason);
-    }
-
-    private static Frame withoutVersion(Frame frame) {
-        try {
-            ClientReply.Builder reply =
-                    ClientReply.parseFrom(Bytes.concat(frame.parts()).asByteBuffer()).toBuilder();
-            if (reply.hasLocation()) {
-                reply.getLocationBuilder().clearApplicationVersion();
-            }
-            return Frame.of(Bytes.wrap(reply.build().toByteArray()));
-        } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError(e);
-        }
     }
 }
