@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Gives each system its classes: those of this build, of another build of Consenso, or of the other libraries. The
  * classes of the measurement always come first, so that the same code measures all systems. Therefore they must use only
- * API that 0.2 has.
+ * API that the last release has.
  */
 final class Builds {
     private static final List<String> PACKAGES = Stream.of(Builds.class, CpuTime.class, ProcessCluster.class)

@@ -65,7 +65,7 @@ public final class ManyGroups implements Callable<Integer> {
             names = "--systems",
             split = ",",
             description = "Compares the groups that write in these systems, each in its own JVM: consenso-raft, "
-                    + "consenso-paxos, sofa-jraft. consenso-raft@0.2 is that release.")
+                    + "consenso-paxos, sofa-jraft. consenso-raft@0.8 is that release.")
     private List<String> systems;
 
     @Option(

@@ -29,7 +29,7 @@
  * and take turns, so that a change in the speed of the machine affects all of them. Each turn counts as a round of the
  * report.
  *
- * <p>With {@code reference=0.3}, the run fails if a request takes 25 % more CPU time or allocates 10 % more than in
+ * <p>With {@code reference=0.8}, the run fails if a request takes 25 % more CPU time or allocates 10 % more than in
  * that build. {@code lab/release-check costs} does this for writes and the last release.
  *
  * <p>The CPU times of the report leave out the JIT compilers. If these used much time, the warm-up was too short. With
@@ -61,7 +61,7 @@
  *
  * <p>In {@code lab/bench groups}, the callback of a write submits the next one.
  *
- * <p>To measure beside a release, run {@code lab/bench throughput systems=consenso-raft,consenso-raft@0.2 tests=write
+ * <p>To measure beside a release, run {@code lab/bench throughput systems=consenso-raft,consenso-raft@0.8 tests=write
  * failovers=0}.
  */
 @NullMarked

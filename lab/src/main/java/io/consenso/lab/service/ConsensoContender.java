@@ -121,12 +121,6 @@ final class ConsensoContender implements Contender {
                 .start();
     }
 
-    /** Release 0.6 has no idempotency keys. */
-    @Override
-    public boolean supports(Mix mix) {
-        return !mix.isPayments() || !directory.toString().endsWith("@0.6");
-    }
-
     @Override
     public Turn run(Mix mix, double seconds) throws Exception {
         Setup.fillPageCache(directory, name -> name.endsWith(".sst"));

@@ -13,7 +13,9 @@ interface Contender extends AutoCloseable {
     void prepare(List<Mix> mixes) throws Exception;
 
     /** Returns whether it can run this mix. */
-    boolean supports(Mix mix);
+    default boolean supports(Mix mix) {
+        return true;
+    }
 
     /** Runs one turn, and throws if a request fails. */
     Turn run(Mix mix, double seconds) throws Exception;

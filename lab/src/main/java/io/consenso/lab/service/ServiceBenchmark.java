@@ -44,7 +44,7 @@ public final class ServiceBenchmark implements Callable<Integer> {
     @Option(
             names = "--systems",
             split = ",",
-            description = "postgres, consenso-raft or consenso-paxos; consenso-raft@0.6 is a release, and"
+            description = "postgres, consenso-raft or consenso-paxos; consenso-raft@0.8 is a release, and"
                     + " consenso-raft-default has the default memory in place of 1 GiB."
                     + " The first is compared with the others. Default: ${DEFAULT-VALUE}.")
     private List<String> systems = List.of("consenso-raft", "consenso-raft-default", "postgres");

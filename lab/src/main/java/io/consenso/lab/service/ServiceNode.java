@@ -23,7 +23,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * A process with one replica of the {@link Accounts}, and its {@link RequestThreads}. It answers each
- * line of its input with one that begins with {@link #ANSWER}, and ends with the input. It uses only API that 0.6 has.
+ * line of its input with one that begins with {@link #ANSWER}, and ends with the input. It uses only API of the last release.
  */
 public final class ServiceNode {
     static final String ANSWER = "answer ";
