@@ -11,9 +11,8 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 
 /**
- * Checks the version of Protocol Buffers, which the application may have chosen. With an unsupported one, some message
- * would fail to link much later. The check looks for classes, because a jar with all dependencies has lost the versions.
- * It demands only classes that the generated code refers to, because a minimized jar lacks the others.
+ * Checks the version of Protocol Buffers, which the application may have chosen. Generated code refuses an older
+ * one in its static initializer. This check causes that failure at the start, and not at some later message, and explains it.
  *
  * @hidden
  */
@@ -22,8 +21,8 @@ import java.util.jar.Manifest;
 public final class ProtobufVersion {
     private static final String PACKAGE = "com/google/protobuf/";
 
-    /** Versions 4.26 and 4.27 cannot run the generated code of version 3.25. */
-    private static final int MINOR_OF_4_MIN = 28;
+    /** It is named and not imported, because this package precedes the generated ones. */
+    private static final String GENERATED = "io.consenso.engine.proto.EncodedMember";
 
     private ProtobufVersion() {}
 
@@ -33,31 +32,16 @@ public final class ProtobufVersion {
     }
 
     static void require(ClassLoader loader) {
-        Optional<Reported> numbered = Reported.in(loader);
-        boolean isSupported = has(loader, "GeneratedMessageV3")
-                && has(loader, "MapFieldReflectionAccessor")
-                && numbered.map(number -> number.minor() >= MINOR_OF_4_MIN).orElse(true);
-        if (!isSupported) {
-            String found = numbered.map(Reported::text)
+        try {
+            Class.forName(GENERATED, true, loader);
+        } catch (ClassNotFoundException | LinkageError e) {
+            String found = reported(loader)
                     .or(() -> inManifest(loader))
                     .map(version -> "protobuf-java " + version)
                     .orElse("no protobuf-java of a known version");
             throw new IllegalStateException(
-                    "the class path has " + found + ", but Consenso needs 3.25, or 4.28 or a later 4.x");
+                    "the class path has " + found + ", but Consenso needs 4.36.2 or a later 4.x", e);
         }
-    }
-
-    private static boolean has(ClassLoader loader, String type) {
-        try {
-            load(loader, type);
-            return true;
-        } catch (ClassNotFoundException e) {
-            return false;
-        }
-    }
-
-    private static Class<?> load(ClassLoader loader, String type) throws ClassNotFoundException {
-        return Class.forName(PACKAGE.replace('/', '.') + type, false, loader);
     }
 
     private static Optional<String> inManifest(ClassLoader loader) {
@@ -77,22 +61,15 @@ public final class ProtobufVersion {
         return Optional.empty();
     }
 
-    /** The version that the library reports itself from version 4 on. */
-    private record Reported(int major, int minor, int patch) {
-        static Optional<Reported> in(ClassLoader loader) {
-            try {
-                Class<?> version = load(loader, "RuntimeVersion");
-                return Optional.of(new Reported(
-                        version.getField("MAJOR").getInt(null),
-                        version.getField("MINOR").getInt(null),
-                        version.getField("PATCH").getInt(null)));
-            } catch (ReflectiveOperationException e) {
-                return Optional.empty();
-            }
-        }
-
-        String text() {
-            return major + "." + minor + "." + patch;
+    /** Returns the version that the library reports itself from version 4 on. */
+    private static Optional<String> reported(ClassLoader loader) {
+        try {
+            Class<?> version = Class.forName(PACKAGE.replace('/', '.') + "RuntimeVersion", false, loader);
+            return Optional.of(version.getField("MAJOR").getInt(null) + "."
+                    + version.getField("MINOR").getInt(null) + "."
+                    + version.getField("PATCH").getInt(null));
+        } catch (ReflectiveOperationException e) {
+            return Optional.empty();
         }
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** {@code lab/check versions} runs the check with real jars of other versions. */
 final class ProtobufVersionTest {
     @Test
     void acceptsTheVersionOfTheBuild() {
@@ -18,6 +17,6 @@ final class ProtobufVersionTest {
     void namesTheSupportedVersionsIfAClassIsMissing() {
         assertThatThrownBy(() -> ProtobufVersion.require(new ClassLoader(null) {}))
                 .hasMessage("the class path has no protobuf-java of a known version, "
-                        + "but Consenso needs 3.25, or 4.28 or a later 4.x");
+                        + "but Consenso needs 4.36.2 or a later 4.x");
     }
 }
