@@ -129,20 +129,26 @@ final class StepExecutor {
 
     private static boolean isOwn(Step step, Status status) {
         boolean leads = status.role() == Role.LEADER && status.membership().index() <= status.commitIndex();
-        return step instanceof Step.Found || (leads && (step instanceof Step.Change || step instanceof Step.HandOver));
+        return switch (step) {
+            case Step.Found _ -> true;
+            case Step.Change _, Step.HandOver _ -> leads;
+            case Step.Rest _, Step.Wait _ -> false;
+        };
     }
 
     /** A step is based on what this leader knows, so its call must not be forwarded to the next one. */
     private CompletableFuture<Optional<String>> begin(Step step) {
-        CompletableFuture<?> done = CompletableFuture.completedFuture(true);
+        CompletableFuture<?> done;
         try {
-            if (step instanceof Step.Found found) {
-                replica.found(found.founders());
-            } else if (step instanceof Step.Change change) {
-                done = LeaderCalls.of(replica).changeMembership(change.next());
-            } else if (step instanceof Step.HandOver handOver) {
-                done = LeaderCalls.of(replica).transferLeadership(handOver.to());
-            }
+            done = switch (step) {
+                case Step.Found found -> {
+                    replica.found(found.founders());
+                    yield CompletableFuture.completedFuture(true);
+                }
+                case Step.Change change -> LeaderCalls.of(replica).changeMembership(change.next());
+                case Step.HandOver handOver -> LeaderCalls.of(replica).transferLeadership(handOver.to());
+                case Step.Rest _, Step.Wait _ -> CompletableFuture.completedFuture(true);
+            };
         } catch (IllegalArgumentException e) {
             done = CompletableFuture.failedFuture(e);
         }

@@ -351,22 +351,43 @@ final class Commands {
         }
         versions.receive(reply);
         boolean answersOpen = !isOpen && reply.getId() == openId;
-        if (reply.hasResults() && reply.getResults().getSession() == session.getSession()) {
-            onResults(reply.getResults(), nowNanos);
-        } else if (reply.hasRefused() && reply.getRefused().getToken() == session.getToken()) {
-            onRefused(reply.getRefused(), nowNanos);
-        } else if (reply.hasReopen() && isOpen) {
-            reopen();
-        } else if (answersOpen && reply.hasOpened()) {
-            onOpened(reply.getOpened(), nowNanos);
-        } else if (answersOpen
-                && reply.getLocation().getLeads()
-                && !reply.getLocation().getNoSpace().isEmpty()) {
-            failUnsent(new ConsensusException.NoSpace(
-                    ForeignText.line(reply.getLocation().getNoSpace())));
-        } else if (answersOpen && reply.getFailure().getOverloaded()) {
-            failUnsent(new ConsensusException.Overloaded(
-                    ForeignText.line(reply.getFailure().getMessage())));
+        switch (reply.getReplyCase()) {
+            case RESULTS -> {
+                if (reply.getResults().getSession() == session.getSession()) {
+                    onResults(reply.getResults(), nowNanos);
+                }
+            }
+            case REFUSED -> {
+                if (reply.getRefused().getToken() == session.getToken()) {
+                    onRefused(reply.getRefused(), nowNanos);
+                }
+            }
+            case REOPEN -> {
+                if (isOpen) {
+                    reopen();
+                }
+            }
+            case OPENED -> {
+                if (answersOpen) {
+                    onOpened(reply.getOpened(), nowNanos);
+                }
+            }
+            case LOCATION -> {
+                if (answersOpen
+                        && reply.getLocation().getLeads()
+                        && !reply.getLocation().getNoSpace().isEmpty()) {
+                    failUnsent(new ConsensusException.NoSpace(
+                            ForeignText.line(reply.getLocation().getNoSpace())));
+                }
+            }
+            case FAILURE -> {
+                if (answersOpen && reply.getFailure().getOverloaded()) {
+                    failUnsent(new ConsensusException.Overloaded(
+                            ForeignText.line(reply.getFailure().getMessage())));
+                }
+            }
+            // These answer other calls than commands.
+            case STATUS, CHUNK, FEED, CHECK, GROUPS, VERSION, ERASE, REPLY_NOT_SET -> {}
         }
     }
 

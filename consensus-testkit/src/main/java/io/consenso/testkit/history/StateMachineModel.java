@@ -98,18 +98,20 @@ final class StateMachineModel implements Model<StateMachineModel.State> {
                         stamp.session(),
                         operation.asked()))
                 .orElseGet(() -> new Command(index, 0, 0, 0, operation.asked()));
-        if (machine instanceof DecidingStateMachine deciding) {
-            Optional<Bytes> decision = original.flatMap(Applied::decision);
-            return deciding.apply(command, decision.orElseGet(() -> deciding.decide(command.payload())));
-        }
-        if (machine instanceof PrimaryStateMachine primary) {
-            PrimaryStateMachine.Executed executed = primary.execute(command);
-            if (!executed.update().isEmpty()) {
-                primary.applyUpdate(executed.update());
+        return switch (machine) {
+            case DecidingStateMachine deciding ->
+                deciding.apply(
+                        command,
+                        original.flatMap(Applied::decision).orElseGet(() -> deciding.decide(command.payload())));
+            case PrimaryStateMachine primary -> {
+                PrimaryStateMachine.Executed executed = primary.execute(command);
+                if (!executed.update().isEmpty()) {
+                    primary.applyUpdate(executed.update());
+                }
+                yield executed.reply();
             }
-            return executed.reply();
-        }
-        return ((StateMachine) machine).apply(command);
+            case StateMachine active -> active.apply(command);
+        };
     }
 
     private void moveTo(State state) {

@@ -41,13 +41,11 @@ public abstract class TimedMachine {
      * @param closes whether an {@link AutoCloseable} state machine is closed when the running process ends
      */
     public static ReplicatedState of(SimulatedNode node, boolean closes, ReplicatedState machine) {
-        if (machine instanceof DecidingStateMachine deciding) {
-            return new Deciding(node, closes, deciding);
-        }
-        if (machine instanceof PrimaryStateMachine primary) {
-            return new Primary(node, closes, primary);
-        }
-        return new Active(node, closes, (StateMachine) machine);
+        return switch (machine) {
+            case DecidingStateMachine deciding -> new Deciding(node, closes, deciding);
+            case PrimaryStateMachine primary -> new Primary(node, closes, primary);
+            case StateMachine active -> new Active(node, closes, active);
+        };
     }
 
     final void work(Work what) {

@@ -93,17 +93,25 @@ public final class ConsumerPositions {
         String name = change.getName();
         Map<String, Stored> next = new TreeMap<>(table);
         Stored before = next.get(name);
-        if (change.getRemove()) {
-            next.remove(name);
-        } else if (before == null) {
-            if (change.getClaim() && hasRoomFor(name)) {
-                next.put(name, at(FIRST, change.getRunner(), index));
+        switch (change.getChangeCase()) {
+            case REMOVE -> next.remove(name);
+            case CLAIM -> {
+                if (before != null) {
+                    next.put(
+                            name,
+                            new Stored(change.getRunner(), before.handled(), before.createdAt(), before.waitingFrom()));
+                } else if (hasRoomFor(name)) {
+                    next.put(name, at(FIRST, change.getRunner(), index));
+                }
             }
-        } else if (change.getClaim()) {
-            next.put(name, new Stored(change.getRunner(), before.handled(), before.createdAt(), before.waitingFrom()));
-        } else if (change.getRunner() == before.runner()
-                && (before.isNew() || before.handled().isBefore(Place.ofStored(change.getHandled())))) {
-            next.put(name, at(Place.ofStored(change.getHandled()), before.runner(), 0));
+            case HANDLED -> {
+                if (before != null
+                        && change.getRunner() == before.runner()
+                        && (before.isNew() || before.handled().isBefore(Place.ofStored(change.getHandled())))) {
+                    next.put(name, at(Place.ofStored(change.getHandled()), before.runner(), 0));
+                }
+            }
+            case CHANGE_NOT_SET -> {}
         }
         table = next;
     }

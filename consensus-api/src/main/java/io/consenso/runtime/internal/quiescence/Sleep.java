@@ -199,7 +199,17 @@ final class Sleep {
             case ENGINE -> answersUntil == Long.MAX_VALUE || !missing.contains(from);
             case FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK -> true;
             // A process that was removed may not know that.
-            default -> progress.membership().contains(from);
+            case STORAGE_MISMATCH,
+                    STORAGE_REPLACED,
+                    HELLO,
+                    HELLO_CONFIRMED,
+                    CONFIG_MISMATCH,
+                    WAKE,
+                    SUCCESSION,
+                    MIGRATION_QUESTION,
+                    MIGRATION_ANSWER,
+                    CONVERGENCE,
+                    OUTCOME -> progress.membership().contains(from);
         };
     }
 

@@ -76,7 +76,8 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
             case CHECKED ->
                 CompletableFuture.completedFuture(
                         ClientReply.newBuilder().setCheck(replica.checked(request.getChecked())));
-            default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
+            case LOCATE, OPEN, COMMANDS, QUERY, READ_SNAPSHOT, FEED, GROUPS_AFTER, INSPECT, REQUEST_NOT_SET ->
+                throw new IllegalArgumentException("this replica does not know the request; upgrade it");
         };
     }
 
@@ -160,15 +161,20 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
     }
 
     private static ClientFailure.Kind kind(Throwable cause, ClientRequest request) {
-        if (cause instanceof ConsensusException.ChangeRefused || cause instanceof ConsensusException.NotSupported) {
-            return ClientFailure.Kind.REFUSED;
-        } else if (cause instanceof ConsensusException.TooLarge) {
-            return ClientFailure.Kind.TOO_LARGE;
-        } else if (!(cause instanceof ConsensusException) || cause instanceof ConsensusException.Rejected) {
+        if (!(cause instanceof ConsensusException known)) {
             return ClientFailure.Kind.REJECTED;
         }
-        // A replica that stops may have begun the change.
-        boolean isUnknown = ClientFrame.isChange(request) && !(cause instanceof ConsensusException.NotLeader);
-        return isUnknown ? ClientFailure.Kind.OUTCOME_UNKNOWN : ClientFailure.Kind.UNAVAILABLE;
+        return switch (known) {
+            case ConsensusException.ChangeRefused _, ConsensusException.NotSupported _ -> ClientFailure.Kind.REFUSED;
+            case ConsensusException.TooLarge _ -> ClientFailure.Kind.TOO_LARGE;
+            case ConsensusException.Rejected _ -> ClientFailure.Kind.REJECTED;
+            case ConsensusException.NotLeader _ -> ClientFailure.Kind.UNAVAILABLE;
+            // A replica that stops may have begun the change.
+            case ConsensusException.Halted _,
+                    ConsensusException.OutcomeUnknown _,
+                    ConsensusException.Overloaded _,
+                    ConsensusException.NoSpace _ ->
+                ClientFrame.isChange(request) ? ClientFailure.Kind.OUTCOME_UNKNOWN : ClientFailure.Kind.UNAVAILABLE;
+        };
     }
 }

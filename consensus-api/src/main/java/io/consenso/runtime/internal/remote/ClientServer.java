@@ -195,7 +195,24 @@ public final class ClientServer implements Transport.Receiver {
                 sessions.send(from, location(calls.report(from, request)).setId(request.getId()));
             }
             case OPEN -> open(from, request);
-            default ->
+            case QUERY,
+                    FEED,
+                    STATUS,
+                    CHANGE,
+                    TRANSFER_TO,
+                    REPLACE_STORAGE,
+                    CHECKPOINT,
+                    READ_SNAPSHOT,
+                    CHECK,
+                    CHECKED,
+                    REMOVE_CONSUMER,
+                    RAISE_VERSION,
+                    INSPECT,
+                    SKIP_EVENT,
+                    ERASE,
+                    COMMANDS,
+                    GROUPS_AFTER,
+                    REQUEST_NOT_SET ->
                 calls.call(
                         from,
                         request,
@@ -334,7 +351,20 @@ public final class ClientServer implements Transport.Receiver {
                 case STATUS ->
                     (request.hasForwardTo() ? members.forward(request) : admin.execute(request))
                             .thenApply(CallAnswer::new);
-                default -> administer(client, request, backpressure);
+                case CHANGE,
+                        TRANSFER_TO,
+                        REPLACE_STORAGE,
+                        CHECKPOINT,
+                        READ_SNAPSHOT,
+                        CHECK,
+                        CHECKED,
+                        REMOVE_CONSUMER,
+                        RAISE_VERSION,
+                        INSPECT,
+                        SKIP_EVENT,
+                        ERASE -> administer(client, request, backpressure);
+                // The administration refuses these as unknown.
+                case LOCATE, OPEN, COMMANDS, GROUPS_AFTER, REQUEST_NOT_SET -> administer(client, request, backpressure);
             };
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(new ConsensusException.ChangeRefused(ForeignText.reason(e)));

@@ -61,12 +61,23 @@ public record ClientFrame(ClientRequest request, Bytes query) {
 
     /** Returns whether the request may change the group. Client and replica then take care not to execute it twice. */
     public static boolean isChange(ClientRequestOrBuilder request) {
-        return request.hasChange()
-                || request.hasTransferTo()
-                || request.hasReplaceStorage()
-                || request.hasRemoveConsumer()
-                || request.hasSkipEvent()
-                || request.hasRaiseVersion();
+        return switch (request.getRequestCase()) {
+            case CHANGE, TRANSFER_TO, REPLACE_STORAGE, REMOVE_CONSUMER, SKIP_EVENT, RAISE_VERSION -> true;
+            case LOCATE,
+                    OPEN,
+                    COMMANDS,
+                    QUERY,
+                    STATUS,
+                    CHECKPOINT,
+                    READ_SNAPSHOT,
+                    FEED,
+                    CHECK,
+                    CHECKED,
+                    GROUPS_AFTER,
+                    INSPECT,
+                    ERASE,
+                    REQUEST_NOT_SET -> false;
+        };
     }
 
     /** Parses a frame that has at most {@code bytesMax} bytes besides those of a query. */

@@ -124,7 +124,22 @@ public record Envelope(
         public boolean isAboutStorages() {
             return switch (this) {
                 case STORAGE_MISMATCH, STORAGE_REPLACED, HELLO, HELLO_CONFIRMED, CONFIG_MISMATCH -> true;
-                default -> false;
+                case ENGINE,
+                        FORWARD,
+                        SNAPSHOT_REQUEST,
+                        SNAPSHOT_CHUNK,
+                        SLEEP,
+                        ASLEEP,
+                        WAKE,
+                        REMOVED,
+                        DIGESTS,
+                        SUCCESSION,
+                        CLOCK,
+                        LOG_NEED,
+                        MIGRATION_QUESTION,
+                        MIGRATION_ANSWER,
+                        CONVERGENCE,
+                        OUTCOME -> false;
             };
         }
 

@@ -230,13 +230,14 @@ public final class PartitionNode {
 
     /** Takes the packets that a remote client may send. */
     private void onQuestion(PeerId from, Packet packet) {
-        if (packet.hasLookup()) {
-            lookups.onLookup(from, packet.getLookup());
-        } else if (packet.hasPlacementQuery()) {
-            lookups.onPlacementQuery(from, packet.getPlacementQuery());
-        } else if (packet.hasPauseRequest()) {
-            lookups.onPauseRequest(
-                    from, packet.getPauseRequest(), channel.transport().mayAdminister(from));
+        switch (packet.getContentCase()) {
+            case LOOKUP -> lookups.onLookup(from, packet.getLookup());
+            case PLACEMENT_QUERY -> lookups.onPlacementQuery(from, packet.getPlacementQuery());
+            case PAUSE_REQUEST ->
+                lookups.onPauseRequest(
+                        from, packet.getPauseRequest(), channel.transport().mayAdminister(from));
+            // Only nodes may send these.
+            case HELLO, REPORT, REPLY, LOCATED, PLACEMENT_REPLY, CONTENT_NOT_SET -> {}
         }
     }
 
@@ -244,25 +245,26 @@ public final class PartitionNode {
         @Override
         public void onPacket(PeerId from, Packet packet) {
             replicas.addNode(from);
-            if (packet.hasHello()) {
-                link.onHello(from, packet.getHello());
-            } else if (packet.hasReport()) {
-                link.onReport(from, packet.getReport());
-            } else if (packet.hasReply()) {
-                link.onReply(from, packet.getReply());
-            } else if (!packet.getPlacementReply().getOrigin().isEmpty()) {
-                lookups.passOn(packet.getPlacementReply());
-            } else if (packet.hasLocated()) {
-                agent.onLocated(packet.getLocated());
-                if (link.mayRouteBy(packet.getLocated())) {
-                    router.onPacket(from, packet);
+            switch (packet.getContentCase()) {
+                case HELLO -> link.onHello(from, packet.getHello());
+                case REPORT -> link.onReport(from, packet.getReport());
+                case REPLY -> link.onReply(from, packet.getReply());
+                case LOCATED -> {
+                    agent.onLocated(packet.getLocated());
+                    if (link.mayRouteBy(packet.getLocated())) {
+                        router.onPacket(from, packet);
+                    }
                 }
-            } else if (packet.hasPlacementReply()) {
-                router.onPacket(from, packet);
-            } else if (packet.hasPauseRequest()) {
-                lookups.onPauseRequest(from, packet.getPauseRequest(), true);
-            } else {
-                onQuestion(from, packet);
+                case PLACEMENT_REPLY -> {
+                    if (packet.getPlacementReply().getOrigin().isEmpty()) {
+                        router.onPacket(from, packet);
+                    } else {
+                        lookups.passOn(packet.getPlacementReply());
+                    }
+                }
+                case PAUSE_REQUEST -> lookups.onPauseRequest(from, packet.getPauseRequest(), true);
+                case LOOKUP, PLACEMENT_QUERY -> onQuestion(from, packet);
+                case CONTENT_NOT_SET -> {}
             }
         }
     }

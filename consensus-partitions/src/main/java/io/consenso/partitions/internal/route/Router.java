@@ -262,14 +262,19 @@ public final class Router implements Channel.Handler {
 
     @Override
     public void onPacket(PeerId from, Packet packet) {
-        if (packet.hasLocated()) {
-            Located answer = packet.getLocated();
-            layout.onLocated(answer);
-            if (channel.isNode() || layout.count() == 0 || set.accepts(answer, followsNewHistories, host.nanoTime())) {
-                locator.onLocated(from, answer);
+        switch (packet.getContentCase()) {
+            case LOCATED -> {
+                Located answer = packet.getLocated();
+                layout.onLocated(answer);
+                if (channel.isNode()
+                        || layout.count() == 0
+                        || set.accepts(answer, followsNewHistories, host.nanoTime())) {
+                    locator.onLocated(from, answer);
+                }
             }
-        } else if (packet.hasPlacementReply()) {
-            placements.onReply(packet.getPlacementReply());
+            case PLACEMENT_REPLY -> placements.onReply(packet.getPlacementReply());
+            // A router gets only the answers to its questions.
+            case HELLO, REPORT, REPLY, LOOKUP, PLACEMENT_QUERY, PAUSE_REQUEST, CONTENT_NOT_SET -> {}
         }
     }
 

@@ -98,13 +98,11 @@ public sealed interface ReplicationStyle {
             throw new IllegalArgumentException(
                     state.getClass().getName() + " implements more than one style of replication");
         }
-        if (state instanceof DecidingStateMachine deciding) {
-            return new SemiActive(new SurroundedState.Deciding(deciding));
-        }
-        if (state instanceof PrimaryStateMachine primary) {
-            return new Passive(new SurroundedState.Primary(primary));
-        }
-        return new Active(new SurroundedState.Active((StateMachine) state));
+        return switch (state) {
+            case DecidingStateMachine deciding -> new SemiActive(new SurroundedState.Deciding(deciding));
+            case PrimaryStateMachine primary -> new Passive(new SurroundedState.Primary(primary));
+            case StateMachine active -> new Active(new SurroundedState.Active(active));
+        };
     }
 
     /** The replica is a witness: it has no state and applies no commands. */

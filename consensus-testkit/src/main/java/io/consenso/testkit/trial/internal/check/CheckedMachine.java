@@ -118,13 +118,11 @@ public final class CheckedMachine<S extends ReplicatedState> {
     }
 
     public ReplicatedState asReplicated() {
-        if (machine instanceof DecidingStateMachine deciding) {
-            return new Deciding(deciding);
-        }
-        if (machine instanceof PrimaryStateMachine primary) {
-            return new Primary(primary);
-        }
-        return new Active((StateMachine) machine);
+        return switch (machine) {
+            case DecidingStateMachine deciding -> new Deciding(deciding);
+            case PrimaryStateMachine primary -> new Primary(primary);
+            case StateMachine active -> new Active(active);
+        };
     }
 
     private void note(Command command, long tag, long operation, Bytes reply, boolean hasThrown) {

@@ -213,13 +213,15 @@ public final class EffectsCheck {
     }
 
     private void take(EffectCall call, Optional<Cause> cause) {
-        if (call instanceof EffectCall.Emit emit) {
-            events.add(emit.event());
-        } else if (call instanceof EffectCall.Cancel cancel && remove(cancel.name()) != cancel.wasSet()) {
-            find("cancelling the timer \"" + cancel.name() + "\" returns " + cancel.wasSet() + " in entry "
-                    + lastIndex);
-        } else if (call instanceof EffectCall.Schedule schedule) {
-            set(schedule, cause);
+        switch (call) {
+            case EffectCall.Emit(Bytes event) -> events.add(event);
+            case EffectCall.Cancel(String name, boolean wasSet) -> {
+                if (remove(name) != wasSet) {
+                    find("cancelling the timer \"" + name + "\" returns " + wasSet + " in entry " + lastIndex);
+                }
+            }
+            case EffectCall.Schedule schedule -> set(schedule, cause);
+            case EffectCall.Refused _ -> {}
         }
     }
 

@@ -118,12 +118,10 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         expected.clear();
         expected.addAll(effects.callsOf(notice));
         try {
-            if (notice instanceof Notice.Rise rise) {
-                on.driver().raise(rise.version());
-            } else if (notice instanceof Notice.Expiry expiry) {
-                on.state().sessionExpired(expiry.session(), expiry.timeMillis());
-            } else if (notice instanceof Notice.HistoryStart start) {
-                on.state().historyBegan(start.timeMillis());
+            switch (notice) {
+                case Notice.Rise(int raised) -> on.driver().raise(raised);
+                case Notice.Expiry(long session, long timeMillis) -> on.state().sessionExpired(session, timeMillis);
+                case Notice.HistoryStart(long timeMillis) -> on.state().historyBegan(timeMillis);
             }
         } catch (RuntimeException e) {
             // The replicas have met the same exception, and have continued.
@@ -239,17 +237,18 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         expected.clear();
         expected.addAll(effects.callsOf(operation.id()));
         try {
-            if (state instanceof DecidingStateMachine deciding) {
-                return deciding.apply(command, applied.decision().orElseThrow());
-            }
-            if (state instanceof PrimaryStateMachine primary) {
-                PrimaryStateMachine.Executed executed = primary.execute(command);
-                if (!executed.update().isEmpty()) {
-                    primary.applyUpdate(executed.update());
+            return switch (state) {
+                case DecidingStateMachine deciding ->
+                    deciding.apply(command, applied.decision().orElseThrow());
+                case PrimaryStateMachine primary -> {
+                    PrimaryStateMachine.Executed executed = primary.execute(command);
+                    if (!executed.update().isEmpty()) {
+                        primary.applyUpdate(executed.update());
+                    }
+                    yield executed.reply();
                 }
-                return executed.reply();
-            }
-            return ((StateMachine) state).apply(command);
+                case StateMachine active -> active.apply(command);
+            };
         } catch (Exception e) {
             return History.rejection(ConsensusException.Rejected.by(e));
         }
