@@ -92,14 +92,12 @@ public final class ExampleCommand {
         if (!(e instanceof FileSystemException failure)) {
             return Objects.requireNonNullElseGet(e.getMessage(), e::toString);
         }
-        String reason = failure.getReason();
-        if (failure instanceof AccessDeniedException) {
-            reason = "permission denied";
-        } else if (failure instanceof NoSuchFileException) {
-            reason = "no such file or directory";
-        } else if (failure instanceof FileAlreadyExistsException) {
-            reason = "exists and is not a directory";
-        }
+        String reason = switch (failure) {
+            case AccessDeniedException _ -> "permission denied";
+            case NoSuchFileException _ -> "no such file or directory";
+            case FileAlreadyExistsException _ -> "exists and is not a directory";
+            default -> failure.getReason();
+        };
         return "cannot use " + failure.getFile() + ": " + (reason == null ? failure.toString() : reason);
     }
 }

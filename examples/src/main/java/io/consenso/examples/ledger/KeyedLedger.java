@@ -55,26 +55,27 @@ public final class KeyedLedger extends RocksStateMachine<KeyedLedger.Change, Loo
 
     @Override
     protected Answer apply(Change change, Tables tables, CommandContext<Change, Booking> context) {
-        if (change instanceof Keyed && tables.version() < VERSION) {
-            throw new Rejected("TOO_EARLY", "a key needs version " + VERSION);
-        }
-        return rules.run(change instanceof Keyed keyed ? keyed.request() : (Request) change, tables, context);
+        return switch (change) {
+            case Keyed _ when tables.version() < VERSION -> throw new Rejected("TOO_EARLY", "a key needs version " + VERSION);
+            case Keyed keyed -> rules.run(keyed.request(), tables, context);
+            case Request request -> rules.run(request, tables, context);
+        };
     }
 
     @Override
     protected void prefetch(Change change, TablePrefetcher rows) {
-        if (change instanceof Keyed keyed) {
-            prefetch(keyed.request(), rows);
-        } else if (change instanceof Ledger.Open open) {
-            rows.get(Ledger.ACCOUNTS, open.account());
-        } else if (change instanceof Ledger.Transfer transfer) {
-            rows.get(Ledger.ACCOUNTS, transfer.from());
-            rows.get(Ledger.ACCOUNTS, transfer.to());
-        } else if (change instanceof Ledger.Standing order) {
-            rows.timer(order.name());
-            prefetch(order.transfer(), rows);
-        } else {
-            rows.timer(((Ledger.Cancel) change).name());
+        switch (change) {
+            case Keyed keyed -> prefetch(keyed.request(), rows);
+            case Ledger.Open open -> rows.get(Ledger.ACCOUNTS, open.account());
+            case Ledger.Transfer transfer -> {
+                rows.get(Ledger.ACCOUNTS, transfer.from());
+                rows.get(Ledger.ACCOUNTS, transfer.to());
+            }
+            case Ledger.Standing order -> {
+                rows.timer(order.name());
+                prefetch(order.transfer(), rows);
+            }
+            case Ledger.Cancel(String name) -> rows.timer(name);
         }
     }
 

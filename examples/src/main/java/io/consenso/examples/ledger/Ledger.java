@@ -62,35 +62,41 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
     }
 
     Answer run(Request request, Tables tables, CommandContext<? super Request, Booking> context) {
-        if (request instanceof Open open) {
-            require(open.account().matches("[\\w.-]{1,64}"), "a name has 1 to 64 letters, digits and . - _");
-            require(tables.get(ACCOUNTS, open.account()).isEmpty(), "the account exists");
-            tables.put(ACCOUNTS, open.account(), 0L);
-            return book(new Transfer("", open.account(), open.cents(), "opening"), tables, context);
-        } else if (request instanceof Standing order) {
-            require(order.everyMillis() >= 100, "an order runs at most every 100 ms");
-            context.schedule(order.name(), Math.addExact(context.timeMillis(), order.everyMillis()), order);
-            // A rejection would also discard the timer, so an order without cover waits for its next turn.
-            long cents = balance(tables, check(order.transfer(), tables).from());
-            return cents < order.transfer().cents()
-                    ? new Answer(cents, List.of())
-                    : book(order.transfer(), tables, context);
-        } else if (request instanceof Cancel cancel) {
-            require(context.cancel(cancel.name()), "there is no such order");
-            return new Answer(0, List.of());
-        }
-        return book(check((Transfer) request, tables), tables, context);
+        return switch (request) {
+            case Open(String account, long cents) -> {
+                require(account.matches("[\\w.-]{1,64}"), "a name has 1 to 64 letters, digits and . - _");
+                require(tables.get(ACCOUNTS, account).isEmpty(), "the account exists");
+                tables.put(ACCOUNTS, account, 0L);
+                yield book(new Transfer("", account, cents, "opening"), tables, context);
+            }
+            case Transfer transfer -> book(check(transfer, tables), tables, context);
+            case Standing order -> {
+                require(order.everyMillis() >= 100, "an order runs at most every 100 ms");
+                context.schedule(order.name(), Math.addExact(context.timeMillis(), order.everyMillis()), order);
+                // A rejection would also discard the timer, so an order without cover waits for its next turn.
+                long cents = balance(tables, check(order.transfer(), tables).from());
+                yield cents < order.transfer().cents()
+                        ? new Answer(cents, List.of())
+                        : book(order.transfer(), tables, context);
+            }
+            case Cancel(String name) -> {
+                require(context.cancel(name), "there is no such order");
+                yield new Answer(0, List.of());
+            }
+        };
     }
 
     @Override
     protected Answer answer(Lookup lookup, TableView view) {
-        if (lookup instanceof Statement asked) {
-            var range = BOOKINGS.prefix(asked.account() + "/").until(key(asked.account(), asked.beforeNumber()));
-            var newest = view.scan(range.descending()).limit(Math.min(asked.limit(), 1000));
-            List<Booking> bookings = newest.map(Map.Entry::getValue).toList();
-            return new Answer(balance(view, asked.account()), bookings);
-        }
-        return new Answer(view.scan(ACCOUNTS.all()).map(Map.Entry::getValue).reduce(0L, Math::addExact), List.of());
+        return switch (lookup) {
+            case Statement(String account, long beforeNumber, int limit) -> {
+                var range = BOOKINGS.prefix(account + "/").until(key(account, beforeNumber));
+                var newest = view.scan(range.descending()).limit(Math.min(limit, 1000));
+                List<Booking> bookings = newest.map(Map.Entry::getValue).toList();
+                yield new Answer(balance(view, account), bookings);
+            }
+            case Total() -> new Answer(view.scan(ACCOUNTS.all()).map(Map.Entry::getValue).reduce(0L, Math::addExact), List.of());
+        };
     }
 
     private static Answer book(Transfer transfer, Tables tables, CommandContext<?, Booking> context) {

@@ -105,14 +105,17 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
     /** Has no annotation, like {@link #idempotencyKey}. */
     @SuppressWarnings("MissingOverride")
     protected void prefetch(Change change, TablePrefetcher rows) {
-        if (change instanceof Transfer transfer) {
-            rows.get(PLAIN, transfer.from());
-            rows.get(PLAIN, transfer.to());
-        } else if (change instanceof Payment payment) {
-            rows.get(INDEXED, payment.from());
-            rows.get(INDEXED, payment.to());
-        } else if (change instanceof Update update) {
-            rows.get(PLAIN, update.id());
+        switch (change) {
+            case Transfer transfer -> {
+                rows.get(PLAIN, transfer.from());
+                rows.get(PLAIN, transfer.to());
+            }
+            case Payment payment -> {
+                rows.get(INDEXED, payment.from());
+                rows.get(INDEXED, payment.to());
+            }
+            case Update update -> rows.get(PLAIN, update.id());
+            case Open _, Read _ -> {}
         }
     }
 
@@ -122,24 +125,29 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
         longestPause.accumulate(now - lastApplyNanos);
         lastApplyNanos = now;
         applied.incrementAndGet();
-        if (change instanceof Transfer transfer) {
-            return move(tables, PLAIN, transfer.from(), transfer.to(), transfer.amount());
-        } else if (change instanceof Payment payment) {
-            context.emit(new Moved(payment.from(), payment.to(), payment.amount()));
-            return move(tables, INDEXED, payment.from(), payment.to(), payment.amount());
-        } else if (change instanceof Update update) {
-            Account account = tables.get(PLAIN, update.id()).orElseThrow();
-            tables.put(PLAIN, update.id(), account.with(account.balance(), update.note()));
-            return new Done(account.version() + 1);
-        } else if (change instanceof Read read) {
-            for (int number = read.first(); number < read.first() + read.count(); number++) {
-                Account unused =
-                        tables.get(read.indexed() ? INDEXED : PLAIN, id(number)).orElseThrow();
+        return switch (change) {
+            case Transfer transfer -> move(tables, PLAIN, transfer.from(), transfer.to(), transfer.amount());
+            case Payment payment -> {
+                context.emit(new Moved(payment.from(), payment.to(), payment.amount()));
+                yield move(tables, INDEXED, payment.from(), payment.to(), payment.amount());
             }
-            return new Done(1);
-        }
-        openAccounts((Open) change, tables);
-        return new Done(1);
+            case Update update -> {
+                Account account = tables.get(PLAIN, update.id()).orElseThrow();
+                tables.put(PLAIN, update.id(), account.with(account.balance(), update.note()));
+                yield new Done(account.version() + 1);
+            }
+            case Read read -> {
+                for (int number = read.first(); number < read.first() + read.count(); number++) {
+                    Account unused = tables.get(read.indexed() ? INDEXED : PLAIN, id(number))
+                            .orElseThrow();
+                }
+                yield new Done(1);
+            }
+            case Open open -> {
+                openAccounts(open, tables);
+                yield new Done(1);
+            }
+        };
     }
 
     private static Done move(Tables tables, Table<String, Account> table, String fromId, String toId, long amount) {

@@ -3,6 +3,15 @@
 package io.consenso.examples.kv.internal.server;
 
 import io.consenso.ConsensusException;
+import io.consenso.ConsensusException.ChangeRefused;
+import io.consenso.ConsensusException.Halted;
+import io.consenso.ConsensusException.NoSpace;
+import io.consenso.ConsensusException.NotLeader;
+import io.consenso.ConsensusException.NotSupported;
+import io.consenso.ConsensusException.OutcomeUnknown;
+import io.consenso.ConsensusException.Overloaded;
+import io.consenso.ConsensusException.Rejected;
+import io.consenso.ConsensusException.TooLarge;
 import io.consenso.ForeignText;
 import io.consenso.examples.kv.internal.store.Reply;
 import java.util.concurrent.CompletionException;
@@ -29,14 +38,11 @@ final class Failures {
     }
 
     private static String prefix(ConsensusException failure, boolean isRead) {
-        if (failure instanceof ConsensusException.Overloaded || failure instanceof ConsensusException.NoSpace) {
-            return "TRYAGAIN";
-        } else if (failure instanceof ConsensusException.TooLarge
-                || failure instanceof ConsensusException.Rejected
-                || failure instanceof ConsensusException.NotSupported
-                || failure instanceof ConsensusException.ChangeRefused) {
-            return "ERR";
-        }
-        return failure.mayBeApplied() && !isRead ? "UNKNOWN" : "CLUSTERDOWN";
+        return switch (failure) {
+            case Overloaded _, NoSpace _ -> "TRYAGAIN";
+            case TooLarge _, Rejected _, NotSupported _, ChangeRefused _ -> "ERR";
+            case NotLeader _, Halted _, OutcomeUnknown _ ->
+                failure.mayBeApplied() && !isRead ? "UNKNOWN" : "CLUSTERDOWN";
+        };
     }
 }

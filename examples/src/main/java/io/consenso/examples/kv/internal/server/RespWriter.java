@@ -44,26 +44,16 @@ final class RespWriter {
     }
 
     void write(Reply reply, boolean isResp3) {
-        if (reply instanceof Reply.Status status) {
-            line('+', status.text());
-        } else if (reply instanceof Reply.Failure failure) {
-            line('-', failure.text().replace('\r', ' ').replace('\n', ' '));
-        } else if (reply instanceof Reply.Int number) {
-            line(':', Long.toString(number.value()));
-        } else if (reply instanceof Reply.Bulk bulk) {
-            bulk('$', bulk.value());
-        } else if (reply instanceof Reply.Text text) {
-            bulk(isResp3 ? '=' : '$', Bytes.ofUtf8(isResp3 ? "txt:" + text.text() : text.text()));
-        } else if (reply instanceof Reply.Array array) {
-            list('*', array.items(), isResp3);
-        } else if (reply instanceof Reply.Members members) {
-            list(isResp3 ? '~' : '*', members.items(), isResp3);
-        } else if (reply instanceof Reply.Pairs pairs) {
-            list(isResp3 ? '%' : '*', pairs.items(), isResp3);
-        } else if (isResp3) {
-            line('_', "");
-        } else {
-            line('$', "-1");
+        switch (reply) {
+            case Reply.Status(String text) -> line('+', text);
+            case Reply.Failure(String text) -> line('-', text.replace('\r', ' ').replace('\n', ' '));
+            case Reply.Int(long value) -> line(':', Long.toString(value));
+            case Reply.Bulk(Bytes value) -> bulk('$', value);
+            case Reply.Text(String text) -> bulk(isResp3 ? '=' : '$', Bytes.ofUtf8(isResp3 ? "txt:" + text : text));
+            case Reply.Array(var items) -> list('*', items, isResp3);
+            case Reply.Members(var items) -> list(isResp3 ? '~' : '*', items, isResp3);
+            case Reply.Pairs(var items) -> list(isResp3 ? '%' : '*', items, isResp3);
+            case Reply.Nil _, Reply.TooLong _ -> line(isResp3 ? '_' : '$', isResp3 ? "" : "-1");
         }
     }
 

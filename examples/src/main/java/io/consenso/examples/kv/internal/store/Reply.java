@@ -116,31 +116,26 @@ public sealed interface Reply {
     }
 
     private char tag() {
-        if (this instanceof Status) {
-            return '+';
-        } else if (this instanceof Failure) {
-            return '-';
-        } else if (this instanceof Int) {
-            return ':';
-        } else if (this instanceof Bulk) {
-            return '$';
-        } else if (this instanceof Array) {
-            return '*';
-        }
-        return this instanceof TooLong ? '!' : '_';
+        return switch (this) {
+            case Status _ -> '+';
+            case Failure _ -> '-';
+            case Int _ -> ':';
+            case Bulk _ -> '$';
+            case Array _ -> '*';
+            case TooLong _ -> '!';
+            case Nil _, Pairs _, Members _, Text _ -> '_';
+        };
     }
 
     private Bytes content() {
-        if (this instanceof Bulk bulk) {
-            return bulk.value;
-        } else if (this instanceof Status status) {
-            return Bytes.ofUtf8(status.text);
-        } else if (this instanceof Failure failure) {
-            return Bytes.ofUtf8(failure.text);
-        } else if (this instanceof Int number) {
-            return Bytes.ofLong(number.value);
-        }
-        return this instanceof TooLong tooLong ? Bytes.ofLong(tooLong.bytes) : Bytes.EMPTY;
+        return switch (this) {
+            case Bulk(Bytes value) -> value;
+            case Status(String text) -> Bytes.ofUtf8(text);
+            case Failure(String text) -> Bytes.ofUtf8(text);
+            case Int(long value) -> Bytes.ofLong(value);
+            case TooLong(long bytes) -> Bytes.ofLong(bytes);
+            case Nil _, Array _, Pairs _, Members _, Text _ -> Bytes.EMPTY;
+        };
     }
 
     /** Decodes a reply. Values share the array, and the items of a list are decoded when they are read. */
