@@ -56,7 +56,7 @@
       <groupId>io.consenso</groupId>
       <artifactId>consensus-kubernetes</artifactId>
     </dependency>
-    <!-- The examples read their options as the command consenso does, and kv recover runs it. -->
+    <!-- The examples read their options as the command consenso does. -->
     <dependency>
       <groupId>io.consenso</groupId>
       <artifactId>consensus-cli</artifactId>
@@ -68,10 +68,6 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

@@ -3,7 +3,6 @@
 package io.consenso.examples.ledger;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
 import io.consenso.ConsensusException.Rejected;
@@ -17,6 +16,7 @@ import io.consenso.storage.rocksdb.state.TablePrefetcher;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import java.util.Optional;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Version 2 of the {@link Ledger}, in which a request can have an idempotency key. It is a separate class only because
@@ -32,7 +32,7 @@ public final class KeyedLedger extends RocksStateMachine<KeyedLedger.Change, Loo
     /** A request that is safe to repeat for a day. A repetition gets the first outcome, even if that was a rejection. */
     public record Keyed(String key, Request request) implements Change {}
 
-    private static final JsonMapper JSON = JsonMapper.builder()
+    private static final JsonMapper JSON = JsonMapper.builderWithJackson2Defaults()
             .registerSubtypes(Request.class.getPermittedSubclasses())
             .registerSubtypes(Keyed.class)
             .build();
@@ -56,7 +56,8 @@ public final class KeyedLedger extends RocksStateMachine<KeyedLedger.Change, Loo
     @Override
     protected Answer apply(Change change, Tables tables, CommandContext<Change, Booking> context) {
         return switch (change) {
-            case Keyed _ when tables.version() < VERSION -> throw new Rejected("TOO_EARLY", "a key needs version " + VERSION);
+            case Keyed _
+            when tables.version() < VERSION -> throw new Rejected("TOO_EARLY", "a key needs version " + VERSION);
             case Keyed keyed -> rules.run(keyed.request(), tables, context);
             case Request request -> rules.run(request, tables, context);
         };

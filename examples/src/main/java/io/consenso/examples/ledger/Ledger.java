@@ -3,7 +3,6 @@
 package io.consenso.examples.ledger;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
 import io.consenso.ConsensusException.Rejected;
@@ -16,6 +15,7 @@ import io.consenso.storage.rocksdb.state.Tables;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The state machine of the ledger, and its messages. {@link KeyedLedger} adds idempotency keys to it. */
 public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Lookup, Ledger.Answer, Ledger.Booking> {
@@ -41,9 +41,11 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
 
     public record Booking(long number, long timeMillis, Transfer transfer) {}
 
-    private static final JsonMapper JSON = JsonMapper.builder()
+    /** Stored ledgers and older members have the JSON of Jackson 2, and all members must write the same bytes. */
+    private static final JsonMapper JSON = JsonMapper.builderWithJackson2Defaults()
             .registerSubtypes(Open.class, Transfer.class, Standing.class, Cancel.class, Statement.class, Total.class)
             .build();
+
     public static final Schema<Request, Lookup, Answer, Booking> SCHEMA = Schema.of(
                     json(Request.class), json(Answer.class))
             .withQueries(json(Lookup.class))
@@ -95,7 +97,8 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
                 List<Booking> bookings = newest.map(Map.Entry::getValue).toList();
                 yield new Answer(balance(view, account), bookings);
             }
-            case Total() -> new Answer(view.scan(ACCOUNTS.all()).map(Map.Entry::getValue).reduce(0L, Math::addExact), List.of());
+            case Total() ->
+                new Answer(view.scan(ACCOUNTS.all()).map(Map.Entry::getValue).reduce(0L, Math::addExact), List.of());
         };
     }
 
