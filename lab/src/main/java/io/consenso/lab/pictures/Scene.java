@@ -7,6 +7,9 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.spi.MalformedFrameException;
+import io.consenso.testkit.engine.ForwardingEngine;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.picture.SpaceTimeDiagram;
 import io.consenso.testkit.simulation.DiskOptions;
@@ -49,7 +52,7 @@ final class Scene implements AutoCloseable {
         this.engine = engine;
         simulation = new Simulation(seed, Trace.recording());
         Trace trace = simulation.trace();
-        EngineFactory<?> traced = TracedEngine.of(engine.engine(), trace, this::label);
+        EngineFactory<?> traced = TracedEngine.of(withoutSeals(engine.engine()), trace, this::label);
         cluster = SimulatedCluster.ofEach(
                         simulation, traced, size, peer -> new ShownMachine(new RegisterMachine(), peer, trace))
                 .listener(trace::listener);
@@ -64,6 +67,27 @@ final class Scene implements AutoCloseable {
         }
         DiskOptions disk = DiskOptions.ssd().withSync(Duration.ofNanos(200_000), Duration.ZERO);
         cluster.nodes().forEach(node -> node.disk().options(disk));
+    }
+
+    /** Drops the entries in which an idle leader only records outcomes, because they would distract from the protocol. */
+    private static <M> EngineFactory<M> withoutSeals(EngineFactory<M> factory) {
+        return ForwardingEngine.around(factory, (_, engine) -> new ForwardingEngine<M>(engine) {
+            @Override
+            public void propose(List<Proposal> proposals) {
+                if (!isOnlySeal(proposals.getFirst().payload())) {
+                    super.propose(proposals);
+                }
+            }
+        });
+    }
+
+    private static boolean isOnlySeal(Bytes payload) {
+        try {
+            EntryCodec.Batch batch = EntryCodec.decode(payload);
+            return batch.blocks().isEmpty() && !batch.seal().isEmpty();
+        } catch (MalformedFrameException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /**

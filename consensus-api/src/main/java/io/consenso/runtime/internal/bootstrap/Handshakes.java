@@ -40,7 +40,7 @@ final class Handshakes {
     /** The frames to send after the next write. */
     private final Set<Reply> replies = new LinkedHashSet<>();
 
-    private record Reply(PeerId to, long storageId, Envelope.Kind kind, long number, long replacedStorageId) {}
+    private record Reply(PeerId to, long storageId, long number) {}
 
     Handshakes(
             ReplicaContext context,
@@ -62,19 +62,7 @@ final class Handshakes {
 
     /** Answers after the next write. */
     void confirm(Hello question) {
-        replies.add(
-                new Reply(question.from(), question.storageId(), Envelope.Kind.HELLO_CONFIRMED, question.number(), 0));
-    }
-
-    /**
-     * Tells a peer with outdated members, after the next write, that this storage replaces the lost storage. Otherwise
-     * a peer with an old build accepts no entries from this storage.
-     *
-     * <p>The peer then counts this storage in place of the lost storage. That is safe: this storage contains the entry
-     * that removed the lost storage, and so votes for no replica that lacks this entry.
-     */
-    void tellReplaced(PeerId peer, long storageId, long lostId) {
-        replies.add(new Reply(peer, storageId, Envelope.Kind.STORAGE_REPLACED, 0, lostId));
+        replies.add(new Reply(question.from(), question.storageId(), question.number()));
     }
 
     /** Tells the peer that it was started for another group, and which members this one has. */
@@ -127,9 +115,8 @@ final class Handshakes {
         }
         List<FrameSender.Prepared<?>> taken = new ArrayList<>();
         for (Reply reply : replies) {
-            Frame content =
-                    frame(introduction().setInvitation(reply.number).setReplacedStorageId(reply.replacedStorageId));
-            taken.add(frames.prepare(reply.storageId, reply.to, reply.kind, content));
+            Frame content = frame(introduction().setInvitation(reply.number));
+            taken.add(frames.prepare(reply.storageId, reply.to, Envelope.Kind.HELLO_CONFIRMED, content));
         }
         replies.clear();
         return Collections.unmodifiableList(taken);

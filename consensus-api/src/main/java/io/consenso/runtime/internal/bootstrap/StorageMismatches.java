@@ -79,7 +79,8 @@ public final class StorageMismatches {
                     "ignores " + from + ", which has the data of " + sender + ", another group or history. To add it,"
                             + " move its data aside, and start it with an empty storage and join");
         } else if (peers.isListed() && isOutdated(mismatch)) {
-            handshakes.tellReplaced(from, storageId, otherId);
+            // The sender learns of this storage from the log.
+            return;
         } else if (stored.isMember() && !peers.isListed()) {
             // The sender may only have missed that this storage is being added.
             advice = Optional.of(mismatchAdvice());

@@ -429,7 +429,6 @@ class FailingCopyTest extends PartitionedTest {
 
     @Test
     void theStartThrowsIfNoPartitionLoadsOrASettingIsWrong() {
-        cluster.options.version(2);
         found(2);
         onRestore = (node, partition) -> misread();
         restart(1);
@@ -437,7 +436,7 @@ class FailingCopyTest extends PartitionedTest {
         assertThat(cluster.refusedStart(1).orElseThrow()).isInstanceOf(NumberFormatException.class);
 
         onRestore = (anyNode, anyPartition) -> {};
-        cluster.options.version(1);
+        cluster.options.version(2).oldestVersion(2);
         restart(1);
         cluster.run(2_000);
         assertThat(cluster.refusedStart(1).orElseThrow()).hasMessageContaining("version");

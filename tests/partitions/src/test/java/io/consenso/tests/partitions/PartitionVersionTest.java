@@ -5,9 +5,7 @@ package io.consenso.tests.partitions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.Bytes;
 import io.consenso.CommandContext;
-import io.consenso.MigratingState;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.forwarding.ForwardingTransport;
@@ -240,20 +238,5 @@ class PartitionVersionTest extends PartitionedTest {
         assertVersion(new Version(NEW.library(), 1));
         restart(NEW, 4);
         assertVersion(NEW);
-    }
-
-    private static final class StoppedMigration extends Tally implements MigratingState {
-        @Override
-        public Set<Integer> migrationVersions() {
-            return Set.of(2);
-        }
-
-        @Override
-        public Part planPart(int version, int rowsMax) {
-            throw new IllegalStateException("cannot convert a row");
-        }
-
-        @Override
-        public void applyPart(int version, Bytes changes) {}
     }
 }

@@ -5,20 +5,13 @@ package io.consenso.tests.partitions;
 import static io.consenso.tests.runtime.fixture.PartitionedCluster.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.client.ClientOptions;
-import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
-import io.consenso.partitions.Placement;
-import io.consenso.partitions.internal.base.Names;
-import io.consenso.partitions.proto.Packet;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.spi.Frame;
-import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trial.internal.partitions.SimulatedPartitions;
 import io.consenso.tests.runtime.fixture.PartitionedCluster;
@@ -26,11 +19,8 @@ import io.consenso.tests.runtime.fixture.PartitionedTest;
 import io.consenso.tests.runtime.fixture.Tally;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,30 +44,7 @@ class SetIdentityTest extends PartitionedTest {
                 storage -> Backup.importState(InputStream.nullInputStream(), storage, cluster.group(-1), n(node)));
     }
 
-    /** Removes the set from each reply, as a leader of 0.4 would send it. */
-    private static Transport withoutSet(Transport transport) {
-        String channel = new Names(PartitionedCluster.NAME).fromNodes();
-        return new ForwardingTransport(transport) {
-            @Override
-            public void send(String group, PeerId to, Frame frame) {
-                super.send(group, to, group.equals(channel) ? withoutSet(frame) : frame);
-            }
-        };
-    }
-
-    private static Frame withoutSet(Frame frame) {
-        try {
-            Packet.Builder packet = Packet.parseFrom(frame.toBytes().toArray()).toBuilder();
-            if (packet.hasReply()) {
-                packet.getReplyBuilder().clearSet();
-            }
-            return Frame.of(Bytes.wrap(packet.build().toByteArray()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private SimulatedPartitions otherSystem(UnaryOperator<Transport> wrapper) {
+    private SimulatedPartitions otherSystem() {
         return new SimulatedPartitions(cluster.simulation, PartitionedCluster.NAME, new SimulatedPartitions.Program() {
             @Override
             public Partitions start(SimulatedNode process, Node node) throws IOException {
@@ -88,11 +55,6 @@ class SetIdentityTest extends PartitionedTest {
                         .options(ReplicaOptions.builder().servesClients(true).build())
                         .autopilot(cluster.autopilots)
                         .start(node, () -> SimulatedPartitions.addresses(OTHERS));
-            }
-
-            @Override
-            public Transport transport(SimulatedNode process) {
-                return wrapper.apply(process.transport());
             }
         });
     }
@@ -108,29 +70,9 @@ class SetIdentityTest extends PartitionedTest {
 
     @Test
     void aWrongListLeavesNoTraceInEitherSystem() {
-        assertWrongListIsHarmless(UnaryOperator.identity());
-    }
 
-    @Test
-    void aLeaderThatNamesNoSetIsForeignAfterTheUpgrade() {
-        assertWrongListIsHarmless(SetIdentityTest::withoutSet);
-    }
-
-    @Test
-    void aLeaderThatNamesNoSetMayRestoreTheDirectoryDuringTheUpgrade() {
-        prepare(1);
-        SimulatedPartitions system = otherSystem(SetIdentityTest::withoutSet);
-        addToAll(startRestored(system), 1);
-        OTHERS.forEach(node -> system.offline(node, storage -> storage.removeGroup(cluster.group(-1))));
-        addToAll(startRestored(system), 2);
-        cluster.until(() -> system.placement(n(8), Duration.ofMillis(300))
-                .filter(Placement::isSettled)
-                .isPresent());
-    }
-
-    private void assertWrongListIsHarmless(UnaryOperator<Transport> ofOtherSystem) {
         foundProduction();
-        PartitionedCluster.Caller other = startRestored(otherSystem(ofOtherSystem));
+        PartitionedCluster.Caller other = startRestored(otherSystem());
         cluster.crash(1, 2, 3);
         cluster.want(7, 8, 9);
         cluster.boot(1);
@@ -175,7 +117,7 @@ class SetIdentityTest extends PartitionedTest {
                 process.transport(), PartitionedCluster.NAME, ClientOptions.defaults(), process.host());
         PartitionedCluster.Caller client = new PartitionedCluster.Caller(process, calls);
         cluster.await(client.add(0));
-        PartitionedCluster.Caller other = startRestored(otherSystem(UnaryOperator.identity()));
+        PartitionedCluster.Caller other = startRestored(otherSystem());
         SimulatedPartitions.addresses(OTHERS).forEach(client.process().transport()::connect);
         cluster.crash(1, 2, 3);
         assertThat(cluster.await(client.add(1).exceptionally(failure -> 0L))).isZero();
