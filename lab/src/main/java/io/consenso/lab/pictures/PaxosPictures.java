@@ -18,8 +18,7 @@ final class PaxosPictures {
     private static final DrawnEngine SMALL_ALPHA =
             new DrawnEngine(Paxos.engine(PaxosOptions.builder().slotsMax(2).build()), PaxosPictures::ballot);
     private static final String[] HIDDEN = {
-        "Heartbeat",
-        "HeartbeatReply",
+        "Clock", "Heartbeat", "HeartbeatReply",
         "Hello",
         "HelloConfirmed",
         "ReadIndexRequest",

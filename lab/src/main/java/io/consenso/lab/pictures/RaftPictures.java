@@ -13,8 +13,7 @@ import java.util.concurrent.CompletableFuture;
 final class RaftPictures {
     private static final DrawnEngine RAFT = new DrawnEngine(Raft.engine(), Long::toString);
     private static final String[] HIDDEN = {
-        "Heartbeat",
-        "HeartbeatReply",
+        "Clock", "Heartbeat", "HeartbeatReply",
         "Hello",
         "HelloConfirmed",
         "ReadIndexRequest",

@@ -21,8 +21,8 @@ import java.util.Set;
 
 /** The coordination service in one process: a replica with a disk, and a client. */
 public record ReplicatedService(Replica replica, Coordination coordination) implements AutoCloseable {
-    /** The heartbeats of the engine and the runtime. */
-    public static final Set<String> CHATTER = Set.of("Heartbeat", "HeartbeatReply", "Hello", "HelloConfirmed");
+    /** The heartbeats, handshakes and clock readings of the engine and the runtime. */
+    public static final Set<String> CHATTER = Set.of("Clock", "Heartbeat", "HeartbeatReply", "Hello", "HelloConfirmed");
 
     private static final long ELECTION_MILLIS = 60;
     private static final long LEASE_MILLIS = 200;
