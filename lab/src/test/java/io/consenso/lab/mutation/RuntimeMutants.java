@@ -352,7 +352,7 @@ final class RuntimeMutants {
                         "SnapshotWriter",
                         "newest.meta().index() <= meta.index()",
                         "true",
-                        "ReplicaSnapshotTest#withoutSealsASnapshotTakenHereNeverReplacesANewerOne"),
+                        "ReplicaSnapshotTest#withoutAWaitForSealsASnapshotTakenHereNeverReplacesANewerOne"),
                 mutant(
                         "log-compacted-before-the-snapshot-is-durable",
                         "The log is compacted only when the snapshot is on disk.",
