@@ -177,9 +177,10 @@ final class RowSegments {
     }
 
     private boolean hasKey(int row, RowCache.Key key) {
-        byte[] stored = new byte[field(row, KEY_LENGTH)];
-        bytesAt(row).get(offsetOf(row) + HEADER_BYTES, stored);
-        return bytesAt(row).getLong(offsetOf(row) + TABLE) == key.table && Arrays.equals(stored, key.bytes);
+        ByteBuffer bytes = bytesAt(row);
+        int start = offsetOf(row);
+        ByteBuffer stored = bytes.slice(start + HEADER_BYTES, bytes.getChar(start + KEY_LENGTH));
+        return bytes.getLong(start + TABLE) == key.table && stored.mismatch(ByteBuffer.wrap(key.bytes)) < 0;
     }
 
     /** Returns a copy of the value, or null if the row says that its key has none. */
