@@ -72,7 +72,7 @@ final class OptionTables {
             String qualified = name.contains(".") ? name : row.heading() + "." + name;
             Setter setter = missing.remove(qualified);
             if (setter == null) {
-                problems.add(qualified + " is no setter, is deprecated, or has two rows");
+                problems.add(qualified + " is no setter, or has two rows");
             } else {
                 setter.difference(row).ifPresent(difference -> problems.add(qualified + " " + difference));
             }
@@ -81,16 +81,17 @@ final class OptionTables {
         return problems;
     }
 
-    /** Returns the methods of a builder or of immutable options that change a setting and are not deprecated. */
+    /** Returns the methods of a builder or of immutable options that change a setting. */
     static List<Method> settersOf(Class<?> type) {
-        return current(type).filter(method -> method.getReturnType() == type).toList();
+        return instanceMethods(type)
+                .filter(method -> method.getReturnType() == type)
+                .toList();
     }
 
-    private static Stream<Method> current(Class<?> type) {
+    private static Stream<Method> instanceMethods(Class<?> type) {
         return Stream.of(type.getDeclaredMethods())
-                .filter(method -> Modifier.isPublic(method.getModifiers())
-                        && !Modifier.isStatic(method.getModifiers())
-                        && !method.isAnnotationPresent(Deprecated.class));
+                .filter(method ->
+                        Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()));
     }
 
     /**
@@ -125,7 +126,7 @@ final class OptionTables {
     /** Returns the results of all getters. */
     private static Map<String, Object> values(Object options) throws ReflectiveOperationException {
         Map<String, Object> values = new TreeMap<>();
-        for (Method method : current(options.getClass()).toList()) {
+        for (Method method : instanceMethods(options.getClass()).toList()) {
             if (method.getParameterCount() == 0
                     && method.getReturnType() != options.getClass()
                     && !Set.of("toBuilder", "toString", "hashCode").contains(method.getName())) {
