@@ -189,7 +189,7 @@ class RespServerTest {
         assertThat(call("HELLO", "2", "AUTH", "default", "p")).startsWith(hello);
         assertThat(call("CLIENT", "SETINFO", "LIB-NAME", "x")).isEqualTo("+OK\r\n");
         assertThat(call("CLIENT", "SETINFO", "NO-SUCH", "x")).startsWith("-ERR Unrecognized option");
-        assertThat(call("COMMAND", "COUNT")).isEqualTo(":50\r\n");
+        assertThat(call("COMMAND", "COUNT")).isEqualTo(":44\r\n");
         assertThat(call("COMMAND", "DOCS")).isEqualTo("*0\r\n");
         assertThat(call("COMMAND"))
                 .startsWith("*50\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
