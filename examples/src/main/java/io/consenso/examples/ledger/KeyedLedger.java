@@ -16,7 +16,6 @@ import io.consenso.storage.rocksdb.state.TablePrefetcher;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import java.util.Optional;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Version 2 of the {@link Ledger}, in which a request can have an idempotency key. It is a separate class only because
@@ -32,12 +31,7 @@ public final class KeyedLedger extends RocksStateMachine<KeyedLedger.Change, Loo
     /** A request that is safe to repeat for a day. A repetition gets the first outcome, even if that was a rejection. */
     public record Keyed(String key, Request request) implements Change {}
 
-    private static final JsonMapper JSON = JsonMapper.builderWithJackson2Defaults()
-            .registerSubtypes(Request.class.getPermittedSubclasses())
-            .registerSubtypes(Keyed.class)
-            .build();
-    private static final Codec<Change> CHANGES =
-            Codec.of(JSON::writeValueAsBytes, bytes -> JSON.readValue(bytes, Change.class));
+    private static final Codec<Change> CHANGES = Ledger.json(Change.class);
     public static final Schema<Change, Lookup, Answer, Booking> SCHEMA = Schema.of(CHANGES, Ledger.SCHEMA.replies())
             .withQueries(Ledger.SCHEMA.queries())
             .withEvents(Ledger.SCHEMA.events());

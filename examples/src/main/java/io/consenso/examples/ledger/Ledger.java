@@ -14,7 +14,7 @@ import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
+import java.util.Map.Entry;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The state machine of the ledger, and its messages. {@link KeyedLedger} adds idempotency keys to it. */
@@ -40,11 +40,6 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
     public record Answer(long cents, List<Booking> bookings) {}
 
     public record Booking(long number, long timeMillis, Transfer transfer) {}
-
-    /** Stored ledgers and older members have the JSON of Jackson 2, and all members must write the same bytes. */
-    private static final JsonMapper JSON = JsonMapper.builderWithJackson2Defaults()
-            .registerSubtypes(Open.class, Transfer.class, Standing.class, Cancel.class, Statement.class, Total.class)
-            .build();
 
     public static final Schema<Request, Lookup, Answer, Booking> SCHEMA = Schema.of(
                     json(Request.class), json(Answer.class))
@@ -72,14 +67,12 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
                 yield book(new Transfer("", account, cents, "opening"), tables, context);
             }
             case Transfer transfer -> book(check(transfer, tables), tables, context);
-            case Standing order -> {
-                require(order.everyMillis() >= 100, "an order runs at most every 100 ms");
-                context.schedule(order.name(), Math.addExact(context.timeMillis(), order.everyMillis()), order);
+            case Standing(String name, Transfer transfer, long everyMillis) -> {
+                require(everyMillis >= 100, "an order runs at most every 100 ms");
+                context.schedule(name, Math.addExact(context.timeMillis(), everyMillis), request);
                 // A rejection would also discard the timer, so an order without cover waits for its next turn.
-                long cents = balance(tables, check(order.transfer(), tables).from());
-                yield cents < order.transfer().cents()
-                        ? new Answer(cents, List.of())
-                        : book(order.transfer(), tables, context);
+                long cents = balance(tables, check(transfer, tables).from());
+                yield cents < transfer.cents() ? new Answer(cents, List.of()) : book(transfer, tables, context);
             }
             case Cancel(String name) -> {
                 require(context.cancel(name), "there is no such order");
@@ -93,12 +86,11 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
         return switch (lookup) {
             case Statement(String account, long beforeNumber, int limit) -> {
                 var range = BOOKINGS.prefix(account + "/").until(key(account, beforeNumber));
-                var newest = view.scan(range.descending()).limit(Math.min(limit, 1000));
-                List<Booking> bookings = newest.map(Map.Entry::getValue).toList();
-                yield new Answer(balance(view, account), bookings);
+                var rows = view.scan(range.descending()).map(Entry::getValue).limit(Math.min(limit, 1000));
+                yield new Answer(balance(view, account), rows.toList());
             }
             case Total() ->
-                new Answer(view.scan(ACCOUNTS.all()).map(Map.Entry::getValue).reduce(0L, Math::addExact), List.of());
+                new Answer(view.scan(ACCOUNTS.all()).map(Entry::getValue).reduce(0L, Math::addExact), List.of());
         };
     }
 
@@ -107,10 +99,8 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
         var booking = new Booking(tables.get(COUNTERS, "bookings").orElse(0L) + 1, context.timeMillis(), transfer);
         tables.put(COUNTERS, "bookings", booking.number());
         context.emit(booking);
-        long cents = post(tables, transfer.to(), transfer.cents(), booking);
-        if (!transfer.from().isEmpty()) {
-            cents = post(tables, transfer.from(), -transfer.cents(), booking);
-        }
+        long credited = post(tables, transfer.to(), transfer.cents(), booking);
+        long cents = transfer.from().isEmpty() ? credited : post(tables, transfer.from(), -transfer.cents(), booking);
         return new Answer(cents, List.of(booking));
     }
 
@@ -143,7 +133,8 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
         }
     }
 
-    private static <T> Codec<T> json(Class<T> type) {
-        return Codec.of(JSON::writeValueAsBytes, bytes -> JSON.readValue(bytes, type));
+    static <T> Codec<T> json(Class<T> type) {
+        var mapper = JsonMapper.builderWithJackson2Defaults().build(); // as existing ledgers are stored
+        return Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, type));
     }
 }
