@@ -64,7 +64,7 @@ final class StateProgram {
         OperatorProgram.keepOnlyBackup(cluster);
     }
 
-    private static void useTimers(Cluster cluster, String round) throws Exception {
+    static void useTimers(Cluster cluster, String round) throws Exception {
         Replica replica = cluster.replica("a", DiskLedger.GROUP);
         for (String command : List.of(
                 DiskLedger.SET + round + "-set",

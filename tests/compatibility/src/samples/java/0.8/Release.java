@@ -113,6 +113,9 @@ final class Release implements Closeable {
     private static final RocksOptions JOURNAL =
             RocksOptions.builder().journalBytesMax(256 << 10).build();
 
+    /** The library version at which the nodes that start from now on are held. */
+    static volatile int library = 6;
+
     final Node node;
 
     Release(PeerId self, Map<PeerId, InetSocketAddress> peers, Path directory) throws IOException {
@@ -129,6 +132,7 @@ final class Release implements Closeable {
                 .sessionTtl(sessionTtl)
                 .trailingEntries(1)
                 .version(2)
+                .libraryVersion(library)
                 .snapshotOnClose(false)
                 .servesClients(true);
     }

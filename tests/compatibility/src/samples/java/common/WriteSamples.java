@@ -36,6 +36,7 @@ public final class WriteSamples {
         programs.put("kv-alone", KeyValueProgram::alone);
         programs.put("lock-service", LockServiceProgram::write);
         programs.putAll(Release.PROGRAMS);
+        programs.putAll(HeldProgram.PROGRAMS);
         return programs;
     }
 
@@ -109,7 +110,7 @@ public final class WriteSamples {
     }
 
     static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + Cluster.TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + Cluster.TIMEOUT.toNanos() / 10;
         while (!condition.call()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new TimeoutException();

@@ -35,13 +35,28 @@ final class FeesCheck {
                     .hasStackTraceContaining("the codec json");
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.declareNextVersion();
+            nodes.declareVersion(SampleNodes.VERSION + 1);
             nodes.start(group -> new Fees());
             for (String id : nodes.members()) {
                 Replica replica = nodes.replica(id, Fees.GROUP);
                 Waiting.until(
                         id + " has fired the parked timers", () -> fees(replica).equals("early 7, late 7"));
             }
+        }
+    }
+
+    /** Below library version 5, a timer that cannot decode a row is dropped, and the JSON of a fee omits its 0. */
+    static void checkOldTimer(Path sample, Expected expected) throws Exception {
+        try (SampleNodes nodes = new SampleNodes(sample, expected)) {
+            nodes.startAndCheck(group -> new Fees());
+            for (String id : nodes.members()) {
+                Replica replica = nodes.replica(id, Fees.GROUP);
+                assertThat(fees(replica)).as("the fees on %s", id).isEqualTo(expected.text("fees"));
+                assertThat(Waiting.get(replica.timers("", ""))).as("the timers on %s", id).isEmpty();
+            }
+            Replica a = nodes.replica("a", Fees.GROUP);
+            Waiting.get(a.typed(Fees.SCHEMA).propose(new Fees.Open("today", new Fees.Fee(0L))));
+            Waiting.until("the new timer has fired", () -> fees(a).equals(expected.text("fees") + ", today 7"));
         }
     }
 

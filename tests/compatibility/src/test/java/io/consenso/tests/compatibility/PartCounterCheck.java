@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.runtime.Replica;
 import java.nio.file.Path;
 
-/** Checks that a migration ends while a member is down. It may do so only if the snapshots say that it has never stopped. */
+/**
+ * Checks that a running migration ends, and that the group takes writes. In most samples a member stays down, so the migration
+ * may end only if the snapshots say that it has never stopped.
+ */
 final class PartCounterCheck {
     private PartCounterCheck() {}
 
@@ -26,6 +29,7 @@ final class PartCounterCheck {
                                 Waiting.get(replica.typed(PartCounter.SCHEMA).query(""))))
                         .as("the parts on %s", id)
                         .isGreaterThan(expected.number("parts"));
+                assertThat(Waiting.get(replica.typed(PartCounter.SCHEMA).propose("today"))).isEmpty();
             }
         }
     }

@@ -77,8 +77,12 @@ final class SampleNodes implements AutoCloseable {
         options.archive(location);
     }
 
-    void declareNextVersion() {
-        version++;
+    void tolerateDivergence() {
+        options.haltOnDivergence(false);
+    }
+
+    void declareVersion(int application) {
+        version = application;
     }
 
     /** Starts the members for the first time. Checks the storage of each node before the nodes reach each other. */

@@ -46,7 +46,7 @@ class StoredDataTest {
                 .as(PROMISE + " The number of samples of each release")
                 .isEqualTo(Map.of(
                         "0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, "0.5", 68L, "0.6", 68L, "0.7", 80L, "0.8",
-                        84L));
+                        116L));
         try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
@@ -110,6 +110,9 @@ class StoredDataTest {
                 }
             }
             case "fees" -> FeesCheck.check(unpacked, expected);
+            case "timers" -> FeesCheck.checkOldTimer(unpacked, expected);
+            case "imported" -> ImportCheck.check(unpacked, expected);
+            case "diverged" -> DivergenceCheck.check(unpacked, expected);
             case "archive" -> ArchiveCheck.check(unpacked, expected);
             case "histories" -> {
                 new LedgerCheck(unpacked, expected).checkDirectories();
