@@ -60,11 +60,8 @@ final class LedgerProgram {
 
     /** Proposes several commands at once on each of these nodes, in each group. */
     static void write(Cluster cluster, String text, String... ids) throws Exception {
-        List<Bytes> commands = new ArrayList<>(List.of(Bytes.EMPTY, Bytes.ofUtf8("long ".repeat(1_000))));
-        if (Release.SURVIVES_EXCEPTIONS) {
-            commands.add(Ledger.THROW);
-        }
-        commands.add(Bytes.ofUtf8(text));
+        List<Bytes> commands =
+                List.of(Bytes.EMPTY, Bytes.ofUtf8("long ".repeat(1_000)), Ledger.THROW, Bytes.ofUtf8(text));
         for (String id : ids) {
             for (String group : cluster.groups) {
                 List<CompletableFuture<Bytes>> replies = commands.stream()

@@ -121,9 +121,9 @@ final class CoordinationProgram {
         a.semaphore(name, 5).acquire(3, WAIT);
         awaitRequests("SEMAPHORE/" + name, 3);
 
-        Release.campaign(b.leaderLatch(name));
+        b.leaderLatch(name).campaign();
         awaitRequests("LEADER_LATCH/" + name, 1);
-        Release.campaign(a.leaderLatch(name));
+        a.leaderLatch(name).campaign();
         awaitRequests("LEADER_LATCH/" + name, 2);
     }
 

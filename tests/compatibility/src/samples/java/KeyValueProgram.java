@@ -47,6 +47,36 @@ final class KeyValueProgram {
             INCR x:plain
             APPEND x:appended left
             APPEND x:appended -right
+            SET x:expiring value EX 3000000000
+            SET x:expiring-absent value NX PX 3100000000000
+            SET x:extended value
+            EXPIRE x:extended 3200000000
+            TTL x:extended
+            SET x:persisted value EX 1000
+            PERSIST x:persisted
+            SET x:replaced old EX 1000
+            SET x:replaced new
+            SET x:ended value
+            EXPIRE x:ended 0
+            SET x:expired value PX 100
+            SETEX x:seconds 3300000000 value
+            PSETEX x:millis 3400000000000 value
+            SET x:at-second value EXAT 5000000000
+            SET x:at-milli value PXAT 5100000000000
+            SET x:at-milli kept KEEPTTL
+            SET x:unlinked value
+            UNLINK x:unlinked
+            MULTI
+            SET x:together 1
+            INCR x:together
+            EXPIRE x:together 3500000000
+            TYPE x:together
+            EXEC
+            SET x:released holder
+            DELEX x:released IFEQ holder
+            SET x:held holder
+            DELIFEQ x:held other
+            CONFIG SET maxmemory 64mb
             """;
 
     /** One hash tag for each of four partitions. */
@@ -135,7 +165,7 @@ final class KeyValueProgram {
 
     private void round(String prefix) throws Exception {
         WriteSamples.await(() -> send("DBSIZE").startsWith(":"));
-        for (String command : (COMMANDS + Release.KEY_VALUE_COMMANDS).lines().toList()) {
+        for (String command : COMMANDS.lines().toList()) {
             String reply = send(command.replace("x:", prefix + ":"));
             if (reply.startsWith("-") && !command.equals("INCR x:plain")) {
                 throw new IOException(command + ": " + reply);
@@ -162,7 +192,7 @@ final class KeyValueProgram {
             String value = send("GET " + key);
             draft.expect("value/" + key, value);
             present += value.equals("none") ? 0 : 1;
-            String left = Release.KEY_VALUE_COMMANDS.isEmpty() ? "" : send("PTTL " + key);
+            String left = send("PTTL " + key);
             if (left.matches(":\\d+")) {
                 draft.expect("expiry/" + key, System.currentTimeMillis() + Long.parseLong(left.substring(1)));
             }

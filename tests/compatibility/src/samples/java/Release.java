@@ -29,60 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A node of this build, and all else that the common programs cannot say in the same way for each build. */
+/** A node of the build that writes the samples, and the settings that the programs share. */
 final class Release implements Closeable {
-    static final Map<String, WriteSamples.Program> PROGRAMS = Map.ofEntries(
-            Map.entry("ledger-members", OperatorProgram::members),
-            Map.entry("ledger-witness", OperatorProgram::witness),
-            Map.entry("ledger-continued", OperatorProgram::continued),
-            Map.entry("backup", OperatorProgram::backup),
-            Map.entry("ledger-without", FoundingProgram::without),
-            Map.entry("ledger-autopilot", FoundingProgram::autopilot),
-            Map.entry("ledger-restored", FoundingProgram::restored),
-            Map.entry("ledger-compressed", StateProgram::compressed),
-            Map.entry("ledger-disk", StateProgram::disk),
-            Map.entry("backup-disk", StateProgram::diskBackup),
-            Map.entry("accounts", StateProgram::accounts),
-            Map.entry("shedlock", StateProgram::shedLock),
-            Map.entry("parcels-seals", ParcelsProgram.directories(ParcelsProgram::seals)),
-            Map.entry("parcels-effects", ParcelsProgram.directories(ParcelsProgram::effects)),
-            Map.entry("parcels-migrated", ParcelsProgram.directories(ParcelsProgram::migrated)),
-            Map.entry("parcels-migrating", Version5Program::stoppedMigration),
-            Map.entry("parcels-effects-backup", ParcelsProgram.backups(ParcelsProgram::effects)),
-            Map.entry("parcels-migrated-backup", ParcelsProgram.backups(ParcelsProgram::migrated)),
-            Map.entry("parcels-migrating-backup", ParcelsProgram.backups(ParcelsProgram::migrating)),
-            Map.entry("partitions", PartitionsProgram::directories),
-            Map.entry("partitions-backup", PartitionsProgram::backup),
-            Map.entry("partitions-paused", Version5Program::pausedPartitions),
-            Map.entry("fees", Version5Program::fees),
-            Map.entry("archive", Version5Program::archive),
-            Map.entry("migration-running", Version5Program::runningMigration),
-            Map.entry("histories", HistoriesProgram::write),
-            Map.entry("kv-partitions", KeyValueProgram::partitions),
-            Map.entry("etcd", EtcdProgram::write));
-
-    static final boolean SURVIVES_EXCEPTIONS = true;
-
     static final ClientOptions CLIENT =
             ClientOptions.defaults().withSessionTtl(Cluster.CENTURY).withRequestTimeout(Cluster.TIMEOUT);
-
-    static final String KEY_VALUE_COMMANDS = """
-            SET x:expiring value EX 3000000000
-            SET x:expiring-absent value NX PX 3100000000000
-            SET x:extended value
-            EXPIRE x:extended 3200000000
-            TTL x:extended
-            SET x:persisted value EX 1000
-            PERSIST x:persisted
-            SET x:replaced old EX 1000
-            SET x:replaced new
-            SET x:ended value
-            EXPIRE x:ended 0
-            SET x:expired value PX 100
-            CONFIG SET maxmemory 64mb
-            """;
-    static final String LOCK_SERVICE_CLUSTER = "default";
-    static final String LOCK_SERVICE_GROUP = "locks";
 
     /** So small that checkpoints move entries to RocksDB. */
     private static final RocksOptions JOURNAL =
@@ -130,14 +80,6 @@ final class Release implements Closeable {
             draft.expect("group id/" + group, identity.groupId());
             draft.expect("history id/" + group, identity.historyId());
         }
-    }
-
-    static List<String> lockServiceArguments(Path directory, int port) {
-        return List.of("--peers=a=127.0.0.1:" + port, "--listen=127.0.0.1:" + port, "--data=" + directory);
-    }
-
-    static void campaign(LeaderLatch latch) {
-        latch.campaign();
     }
 
     /** Returns the requests in a queue, first the granted ones. */

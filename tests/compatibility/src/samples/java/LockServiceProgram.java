@@ -12,10 +12,11 @@ final class LockServiceProgram {
     private LockServiceProgram() {}
 
     static void write(Draft draft) throws Exception {
-        draft.expectSetup(Release.LOCK_SERVICE_CLUSTER, List.of("a"), List.of(Release.LOCK_SERVICE_GROUP));
+        draft.expectSetup("default", List.of("a"), List.of("locks"));
         List<String> arguments = new ArrayList<>(
                 List.of("node", "--id=a", "--engine=" + draft.protocol().word(), "--turn-ms=200"));
-        arguments.addAll(Release.lockServiceArguments(draft.directory(), WriteSamples.freePort()));
+        String address = "127.0.0.1:" + WriteSamples.freePort();
+        arguments.addAll(List.of("--peers=a=" + address, "--listen=" + address, "--data=" + draft.directory()));
         Process node = WriteSamples.java("io.consenso.examples.lock.LockService", arguments);
         String line = "";
         for (int turn = 0; turn < 10; turn++) {

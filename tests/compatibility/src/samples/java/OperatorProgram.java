@@ -3,6 +3,7 @@
 package io.consenso.tests.compatibility;
 
 import io.consenso.Bytes;
+import io.consenso.GroupAdmin;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
@@ -136,9 +137,7 @@ final class OperatorProgram {
     }
 
     private static void change(Cluster cluster, Function<Membership, Membership> change) throws Exception {
-        Replica a = cluster.replica("a", "active");
-        a.query(Bytes.EMPTY).get();
-        Replica leader = cluster.replica(a.status().leader().orElseThrow().value(), "active");
-        leader.changeMembership(change.apply(leader.status().membership())).get();
+        GroupAdmin admin = cluster.replica("a", "active").admin();
+        admin.changeMembership(change.apply(admin.members().get())).get();
     }
 }

@@ -21,18 +21,17 @@ final class StateProgram {
 
     private StateProgram() {}
 
-    /** Holds the group at version 2 of the library, and compresses its snapshots. */
+    /** Compresses the snapshots. */
     static void compressed(Draft draft) throws Exception {
         Cluster cluster = new Cluster(draft, List.of("a", "b"), List.of("active"));
         ReplicaOptions options = Release.options(Cluster.CENTURY)
-                .libraryVersion(2)
                 .compressSnapshots(true)
                 .build();
         for (String id : List.of("a", "b")) {
             cluster.start(id, cluster.founders, Cluster.CENTURY, Ledger::of, builder -> builder.options(options));
         }
         WriteSamples.await(
-                () -> cluster.replica("a", "active").status().version().equals(new Version(2, 2)));
+                () -> cluster.replica("a", "active").status().version().equals(new Version(options.libraryVersion(), 2)));
         LedgerProgram.write(cluster, "before the snapshot", "a", "b");
         LedgerProgram.checkpoint(cluster, cluster.groups, "a", "b");
         LedgerProgram.write(cluster, "after the snapshot", "a", "b");
@@ -64,7 +63,7 @@ final class StateProgram {
         OperatorProgram.keepOnlyBackup(cluster);
     }
 
-    static void useTimers(Cluster cluster, String round) throws Exception {
+    private static void useTimers(Cluster cluster, String round) throws Exception {
         Replica replica = cluster.replica("a", DiskLedger.GROUP);
         for (String command : List.of(
                 DiskLedger.SET + round + "-set",

@@ -4,7 +4,7 @@ package io.consenso.tests.compatibility;
 
 import java.util.Map;
 
-/** Writes the formats that no release has yet. It is compiled with the programs of the last release. */
+/** Writes the formats that no release has yet. */
 public final class NextSamples {
     private static final Map<String, WriteSamples.Program> PROGRAMS = Map.of();
 

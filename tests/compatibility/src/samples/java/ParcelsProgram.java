@@ -123,12 +123,10 @@ final class ParcelsProgram {
     /** Ends in the middle of a migration. Commands change rows on both sides of its position. */
     static Cluster migrating(Draft draft) throws Exception {
         Cluster cluster = beginMigration(draft, Build.STUCK);
-        // Below library version 5, only the leader knows the problem.
-        WriteSamples.await(() -> NODES.stream()
-                .anyMatch(id -> cluster.replica(id, Parcels.GROUP)
-                        .migration()
-                        .flatMap(MigrationStatus::problem)
-                        .isPresent()));
+        WriteSamples.await(() -> cluster.replica("a", Parcels.GROUP)
+                .migration()
+                .flatMap(MigrationStatus::problem)
+                .isPresent());
         send(cluster.replica("b", Parcels.GROUP), ship("old", CITIES.get(0), 0, 7));
         round(cluster.replica("b", Parcels.GROUP), "early", 2);
         LedgerProgram.checkpoint(cluster, cluster.groups, "a");

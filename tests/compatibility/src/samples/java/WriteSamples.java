@@ -20,6 +20,48 @@ import java.util.concurrent.TimeoutException;
 public final class WriteSamples {
     private static final String WRITTEN = "written";
 
+    private static final Map<String, Program> PROGRAMS = Map.ofEntries(
+            Map.entry("ledger-closed", LedgerProgram::closed),
+            Map.entry("ledger-killed", LedgerProgram::killed),
+            Map.entry("coordination", CoordinationProgram::write),
+            Map.entry("kv-cluster", KeyValueProgram::cluster),
+            Map.entry("kv-alone", KeyValueProgram::alone),
+            Map.entry("lock-service", LockServiceProgram::write),
+            Map.entry("ledger-members", OperatorProgram::members),
+            Map.entry("ledger-witness", OperatorProgram::witness),
+            Map.entry("ledger-continued", OperatorProgram::continued),
+            Map.entry("backup", OperatorProgram::backup),
+            Map.entry("ledger-without", FoundingProgram::without),
+            Map.entry("ledger-autopilot", FoundingProgram::autopilot),
+            Map.entry("ledger-restored", FoundingProgram::restored),
+            Map.entry("ledger-compressed", StateProgram::compressed),
+            Map.entry("ledger-disk", StateProgram::disk),
+            Map.entry("backup-disk", StateProgram::diskBackup),
+            Map.entry("accounts", StateProgram::accounts),
+            Map.entry("shedlock", StateProgram::shedLock),
+            Map.entry("parcels-seals", ParcelsProgram.directories(ParcelsProgram::seals)),
+            Map.entry("parcels-effects", ParcelsProgram.directories(ParcelsProgram::effects)),
+            Map.entry("parcels-migrated", ParcelsProgram.directories(ParcelsProgram::migrated)),
+            Map.entry("parcels-migrating", Version5Program::stoppedMigration),
+            Map.entry("parcels-effects-backup", ParcelsProgram.backups(ParcelsProgram::effects)),
+            Map.entry("parcels-migrated-backup", ParcelsProgram.backups(ParcelsProgram::migrated)),
+            Map.entry("parcels-migrating-backup", ParcelsProgram.backups(ParcelsProgram::migrating)),
+            Map.entry("partitions", PartitionsProgram::directories),
+            Map.entry("partitions-backup", PartitionsProgram::backup),
+            Map.entry("partitions-paused", Version5Program::pausedPartitions),
+            Map.entry("fees", Version5Program::fees),
+            Map.entry("archive", Version5Program::archive),
+            Map.entry("migration-running", Version5Program::runningMigration),
+            Map.entry("histories", HistoriesProgram::write),
+            Map.entry("kv-partitions", KeyValueProgram::partitions),
+            Map.entry("etcd", EtcdProgram::write),
+            Map.entry("keys", PaymentsProgram::keys),
+            Map.entry("keys-stream", PaymentsProgram::keysInStream),
+            Map.entry("accounts-keyed", PaymentsProgram::accounts),
+            Map.entry("erased", PaymentsProgram::erased),
+            Map.entry("standbys", SitesProgram::standbys),
+            Map.entry("takeover", SitesProgram::takeOver));
+
     private WriteSamples() {}
 
     /** Fills the directory of a sample and records what it must contain. */
@@ -27,22 +69,9 @@ public final class WriteSamples {
         void write(Draft draft) throws Exception;
     }
 
-    private static Map<String, Program> programs() {
-        Map<String, Program> programs = new LinkedHashMap<>();
-        programs.put("ledger-closed", LedgerProgram::closed);
-        programs.put("ledger-killed", LedgerProgram::killed);
-        programs.put("coordination", CoordinationProgram::write);
-        programs.put("kv-cluster", KeyValueProgram::cluster);
-        programs.put("kv-alone", KeyValueProgram::alone);
-        programs.put("lock-service", LockServiceProgram::write);
-        programs.putAll(Release.PROGRAMS);
-        programs.putAll(HeldProgram.PROGRAMS);
-        return programs;
-    }
-
     /** Takes a directory to work in and one for the archives. Writes the archives that are missing. */
     public static void main(String[] args) throws Exception {
-        run(WriteSamples.class, programs(), args);
+        run(WriteSamples.class, PROGRAMS, args);
     }
 
     /** Starts the main class again for each missing archive, with the program, the engine and the directory. */
@@ -110,7 +139,7 @@ public final class WriteSamples {
     }
 
     static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + Cluster.TIMEOUT.toNanos() / 10;
+        long deadline = System.nanoTime() + Cluster.TIMEOUT.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new TimeoutException();
