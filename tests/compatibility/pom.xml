@@ -22,7 +22,7 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- No other module is built at the same time. -->
+    <!-- The samples and the frozen programs mostly wait, so they run side by side. -->
     <forkCount>2</forkCount>
   </properties>
 
@@ -41,13 +41,6 @@
       <groupId>io.consenso</groupId>
       <artifactId>consensus-jackson3</artifactId>
       <scope>test</scope>
-      <!-- Jackson 2 brings a newer version of the annotations. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>jackson-annotations</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
@@ -68,11 +61,9 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Some released scripts start classes of the lab. -->
     <dependency>
-      <groupId>io.consenso</groupId>
-      <artifactId>consensus-lab</artifactId>
-      <version>${project.version}</version>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -105,33 +96,38 @@
       <artifactId>xz</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The exclusions keep Spring from choosing the version of Micrometer. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- What the frozen code of the docs uses. -->
     <dependency>
       <groupId>io.consenso</groupId>
       <artifactId>consensus-spring-boot-starter</artifactId>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
       <version>${spring-integration.version}</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-core</artifactId>
+      <artifactId>shedlock-spring</artifactId>
       <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>

@@ -25,10 +25,7 @@ import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 
-/**
- * Starts {@code kv up} with one node and lists its Redis commands, fields of INFO, HTTP routes and metrics. The main
- * method prints the list of a released build; run it with the classes of that build and an empty directory.
- */
+/** Starts {@code kv up} with one node and lists its Redis commands, fields of INFO, HTTP routes and metrics. */
 final class OfferedByKv {
     private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -50,10 +47,6 @@ final class OfferedByKv {
     private final SortedSet<String> lines = new TreeSet<>();
 
     private OfferedByKv() {}
-
-    public static void main(String[] args) throws IOException {
-        list(Path.of(args[0])).forEach(System.out::println);
-    }
 
     static SortedSet<String> list(Path data) throws IOException {
         int port = freePort();

@@ -9,16 +9,9 @@ import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * Lists the values that the Helm chart accepts, with their choices. The main method prints the list of a released
- * build; run it with the root of its tree.
- */
+/** Lists the values that the Helm chart accepts, with their choices. */
 final class OfferedChartValues {
     private OfferedChartValues() {}
-
-    public static void main(String[] args) throws IOException {
-        in(Path.of(args[0])).forEach(System.out::println);
-    }
 
     static SortedSet<String> in(Path root) throws IOException {
         SortedSet<String> lines = new TreeSet<>();

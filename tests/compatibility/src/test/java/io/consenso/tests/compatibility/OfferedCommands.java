@@ -24,34 +24,20 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
  * Lists the scripts in {@code examples} and {@code cli} with their commands, flags, defaults and arguments, except
- * hidden ones. The main method prints the list of a released build; run it with the classes of that build and the root
- * of its tree, or with {@code etcd} for the list of that example.
+ * hidden ones.
  */
 final class OfferedCommands {
     /** Separates a command from a flag or an argument that it cannot run without. */
     static final String REQUIRES = " requires ";
 
     private static final Pattern MAIN_CLASS = Pattern.compile("io\\.consenso\\.[a-z.]+[A-Z]\\w+");
-    private static final Pattern FORWARD = Pattern.compile("(?m)^exec .*/\\.\\./(lab/[a-z]+)\"");
-    private static final Pattern MEASUREMENT = Pattern.compile("(?m)^exec .*/\\.\\./lab/bench\" ([a-z-]+)");
-    private static final Pattern FORWARDED_COMMAND =
-            Pattern.compile("(?m)^\\[\\[ \\S+ == (\\w+) ]] && exec .*/\\.\\./(lab/[a-z]+)\"");
 
     private final SortedSet<String> lines = new TreeSet<>();
-    private final Path root;
 
-    private OfferedCommands(Path root) {
-        this.root = root;
-    }
-
-    public static void main(String[] args) throws Exception {
-        SortedSet<String> lines =
-                args[0].equals("etcd") ? ofEtcd(ClassLoader.getSystemClassLoader()) : in(Path.of(args[0]));
-        lines.forEach(System.out::println);
-    }
+    private OfferedCommands() {}
 
     static SortedSet<String> ofEtcd(ClassLoader classes) throws ReflectiveOperationException {
-        OfferedCommands offered = new OfferedCommands(Path.of(""));
+        OfferedCommands offered = new OfferedCommands();
         offered.add(
                 "examples/etcd",
                 commandLine(classes.loadClass(EtcdNodes.MAIN_CLASS)).getCommandSpec());
@@ -59,7 +45,7 @@ final class OfferedCommands {
     }
 
     static SortedSet<String> in(Path root) throws IOException, ReflectiveOperationException {
-        OfferedCommands offered = new OfferedCommands(root);
+        OfferedCommands offered = new OfferedCommands();
         for (String folder : List.of("examples", "cli")) {
             for (Path script : scripts(root.resolve(folder))) {
                 offered.addScript(folder + "/" + script.getFileName(), script);
@@ -69,9 +55,6 @@ final class OfferedCommands {
     }
 
     private static List<Path> scripts(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(Files::isRegularFile)
                     .filter(Files::isExecutable)
@@ -79,22 +62,13 @@ final class OfferedCommands {
         }
     }
 
-    /** Adds the command line of the class that the script starts, itself or through a script of the lab. */
+    /** Adds the command line of the class that the script starts. */
     private void addScript(String name, Path script) throws IOException, ReflectiveOperationException {
         lines.add(name);
         String text = Files.readString(script);
         if (text.contains("--module=example-etcd")) {
             // It has a class path and a list of its own; see ofEtcd.
             return;
-        }
-        for (Matcher forward = FORWARD.matcher(text); forward.find(); ) {
-            addScript(name, root.resolve(forward.group(1)));
-        }
-        for (Matcher forward = MEASUREMENT.matcher(text); forward.find(); ) {
-            addScript(name, root.resolve("lab/src/main/sh/bench").resolve(forward.group(1)));
-        }
-        for (Matcher forward = FORWARDED_COMMAND.matcher(text); forward.find(); ) {
-            addScript(name + " " + forward.group(1), root.resolve(forward.group(2)));
         }
         for (Matcher main = MAIN_CLASS.matcher(text); main.find(); ) {
             Class<?> program = Class.forName(main.group());

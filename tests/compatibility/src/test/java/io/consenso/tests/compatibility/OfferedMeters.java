@@ -15,16 +15,9 @@ import java.time.Duration;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * Lists the meters of {@link ReplicaMetrics} with their types and tags. The main method prints the list of a released
- * build; run it with the classes of that build.
- */
+/** Lists the meters of {@link ReplicaMetrics} with their types and tags. */
 final class OfferedMeters {
     private OfferedMeters() {}
-
-    public static void main(String[] args) {
-        list().forEach(System.out::println);
-    }
 
     static SortedSet<String> list() {
         MeterRegistry registry = new SimpleMeterRegistry();

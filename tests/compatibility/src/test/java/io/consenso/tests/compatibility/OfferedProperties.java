@@ -9,19 +9,12 @@ import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * Lists the properties of the Spring Boot starter with their types and defaults. The main method prints the list of a
- * released build; run it with the root of its tree, in which the starter is built.
- */
+/** Lists the properties of the Spring Boot starter with their types and defaults. */
 final class OfferedProperties {
     private static final String METADATA =
             "integrations/spring-boot-starter/target/classes/META-INF/spring-configuration-metadata.json";
 
     private OfferedProperties() {}
-
-    public static void main(String[] args) throws IOException {
-        in(Path.of(args[0])).forEach(System.out::println);
-    }
 
     static SortedSet<String> in(Path root) throws IOException {
         SortedSet<String> lines = new TreeSet<>();

@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Finds the lists and samples of a release by its number. */
+/** Finds the samples of a release by its number. */
 final class Releases {
+    static final Path CHECKOUT = Path.of("../..");
     static final Path ROOT = Path.of("src/test/resources/released");
 
-    /** The build after the last release. It has no commit and no lists, only samples of its new formats. */
+    /** The build after the last release. It has no commit, only samples of its new formats. */
     static final String NEXT = "next";
 
     private Releases() {}
