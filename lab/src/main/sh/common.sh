@@ -98,15 +98,6 @@ END
   maven=("$root/mvnw" -B -gs "$1/settings.xml" -Dmaven.repo.local="$1/repository")
 }
 
-# supported NAME oldest|newest: prints a version from the table of docs/reference/modules.md.
-supported() {
-  awk -F ' *[|] *' -v name="$1" -v title="$2" '
-    $3 == "oldest" { for (i = 3; i < NF; i++) if ($i == title) column = i }
-    column && $2 == name { print $column; found = 1; exit }
-    END { if (!found) { print "docs/reference/modules.md has no " title " version of " name >"/dev/stderr"; exit 1 } }' \
-    "$root/docs/reference/modules.md"
-}
-
 # from_conda NAME=VERSION: installs a package of conda-forge into lab/target/tools, once, and prints its directory.
 # With may_install=false, it fails if the package is missing.
 from_conda() {
@@ -136,18 +127,6 @@ in_browser() {
   command -v chromium >/dev/null || { echo "needs Chromium; on Debian: sudo apt-get install chromium" >&2; return 1; }
   mkdir -p "$root/lab/target/$1" && cd "$root/lab/target/$1" && cp "$root/lab/src/test/js/$2" . &&
     npm install --prefix . --silent --no-audit --ignore-scripts playwright-core@1.66.1 "${@:3}"
-}
-
-# jdk MAJOR: prints the home of such a JDK. Takes it from conda-forge if none is installed.
-jdk() {
-  local home
-  for home in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
-    if [[ -x $home/bin/javac ]] && grep -qs "^JAVA_VERSION=\"$1[.\"]" "$home/release"; then
-      echo "$home"
-      return
-    fi
-  done
-  home=$(from_conda "openjdk=$1") && echo "$home/lib/jvm"
 }
 
 # release_in DIRECTORY: prints the absolute path of a directory that ./release has written.
