@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
       <artifactId>consensus-s3</artifactId>
     </dependency>
     <dependency>

@@ -10,7 +10,7 @@ import io.consenso.CommandContext;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.Schema;
 import io.consenso.TypedRequest;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.storage.rocksdb.state.MigrationStep;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
@@ -63,8 +63,8 @@ public final class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.
     public record Found(String queue, @JsonProperty("text") String payload, int priority) implements Answer {}
 
     public static final Schema<Change, Find, Answer, Bytes> SCHEMA = Schema.of(
-                    Jackson2Codec.of(Change.class), Jackson2Codec.of(Answer.class))
-            .withQueries(Jackson2Codec.of(Find.class));
+                    Jackson3Codec.of(Change.class), Jackson3Codec.of(Answer.class))
+            .withQueries(Jackson3Codec.of(Find.class));
 
     static final Table<String, Long> COUNTERS = Table.of("counters", Codec.UTF8, Codec.LONG);
 
@@ -73,10 +73,10 @@ public final class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.
 
     public record Job(String queue, String payload, int priority, Instant submitted) {}
 
-    public static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(OldJob.class))
+    public static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson3Codec.of(OldJob.class))
             .convertedIn(
                     2,
-                    Jackson2Codec.of(Job.class),
+                    Jackson3Codec.of(Job.class),
                     (id, old) -> new Job(old.queue(), old.text(), 0, Instant.ofEpochMilli(old.addedMillis())),
                     (id, job) -> new OldJob(
                             job.queue(), job.payload(), job.submitted().toEpochMilli()));

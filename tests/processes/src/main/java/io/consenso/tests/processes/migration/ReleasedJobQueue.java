@@ -8,7 +8,7 @@ import io.consenso.CommandContext;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.Schema;
 import io.consenso.TypedRequest;
-import io.consenso.jackson2.Jackson2Codec;
+import io.consenso.jackson3.Jackson3Codec;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.TableView;
@@ -28,7 +28,7 @@ public final class ReleasedJobQueue
 
     record Job(String queue, String text, long addedMillis) {}
 
-    static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(Job.class));
+    static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson3Codec.of(Job.class));
     // end::types[]
 
     /** Adds several jobs with consecutive ids. The reply is the last one. */
@@ -46,8 +46,8 @@ public final class ReleasedJobQueue
 
     static final Table<String, Long> COUNTERS = Table.of("counters", Codec.UTF8, Codec.LONG);
     static final Schema<Change, Find, Answer, Bytes> SCHEMA = Schema.of(
-                    Jackson2Codec.of(Change.class), Jackson2Codec.of(Answer.class))
-            .withQueries(Jackson2Codec.of(Find.class));
+                    Jackson3Codec.of(Change.class), Jackson3Codec.of(Answer.class))
+            .withQueries(Jackson3Codec.of(Find.class));
 
     public ReleasedJobQueue() {
         super(SCHEMA, JOBS, COUNTERS);

@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.consenso.Bytes;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
 import io.consenso.GroupCalls;
+import io.consenso.GroupPosition;
 import io.consenso.ReadMode;
 import io.consenso.examples.ledger.Ledger;
 import java.util.List;
@@ -30,6 +32,21 @@ class LedgerListsTest {
         @Override
         public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
             return answer(query.toUtf8().contains("Total") ? totalCents : accountCents);
+        }
+
+        @Override
+        public CompletableFuture<Bytes> propose(Bytes command, int version) {
+            return propose(command);
+        }
+
+        @Override
+        public void consume(String name, FeedHandler<Bytes> handler) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public GroupPosition position() {
+            throw new UnsupportedOperationException();
         }
 
         private static CompletableFuture<Bytes> answer(long cents) {
