@@ -20,6 +20,7 @@ final class AccountsCheck {
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkStatements(replica, expected);
             Waiting.get(replica.typed(Ledger.SCHEMA).propose(new Ledger.Open("today", 1)));
+            SampleNodes.requireNewestLibrary(replica);
             Waiting.get(replica.checkpoint());
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {

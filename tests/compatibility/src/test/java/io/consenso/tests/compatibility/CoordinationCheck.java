@@ -52,6 +52,7 @@ final class CoordinationCheck {
             checkQueues(nodes, queue -> expected.text("queue/" + queue));
             for (String group : groups) {
                 Waiting.get(nodes.replica("a", group).checkpoint());
+                SampleNodes.requireNewestLibrary(nodes.replica("a", group));
             }
         }
         // The node a restores a snapshot of today, in which the old clients still hold their locks.

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 /** The accepted differences from the docs of the last release. The comment of {@code differences.txt} has the format. */
 record Differences(List<Entry> entries) {
     static final String CODE = "code";
-    static final String PROMISE = "Promise 1: a program that follows the docs of the last release keeps working. Restore what"
-            + " has changed, or list it in tests/compatibility/differences.txt with its step in the changelog";
+    static final String PROMISE =
+            "Promise 1: a program that follows the docs of the last release keeps working. Restore what"
+                    + " has changed, or list it in tests/compatibility/differences.txt with its step in the changelog";
 
     private static final Pattern ENTRY = Pattern.compile("  (\\w+): (.+)");
 
@@ -30,7 +31,8 @@ record Differences(List<Entry> entries) {
     record Entry(String step, String kind, String text) {
         /** Returns whether the text, in which a star stands for any characters, is this line of a list. */
         boolean covers(String line) {
-            return line.matches(Stream.of(text.split("\\*", -1)).map(Pattern::quote).collect(joining(".*")));
+            return line.matches(
+                    Stream.of(text.split("\\*", -1)).map(Pattern::quote).collect(joining(".*")));
         }
     }
 
@@ -59,7 +61,9 @@ record Differences(List<Entry> entries) {
     private static boolean isValid(String kind, String text) {
         return kind.equals(CODE)
                 ? text.contains(FrozenCode.ARROW)
-                : !text.startsWith("*") && Stream.of(OfferedList.values()).anyMatch(list -> list.word().equals(kind));
+                : !text.startsWith("*")
+                        && Stream.of(OfferedList.values())
+                                .anyMatch(list -> list.word().equals(kind));
     }
 
     List<Entry> of(String kind) {
@@ -82,8 +86,15 @@ record Differences(List<Entry> entries) {
     /** Returns the steps that are missing under "Action required" of the changelog's section after this release. */
     List<String> missingSteps(String changelog, String release) {
         String newer = changelog.split("(?m)^## " + Pattern.quote(release) + "\\b", -1)[0];
-        Matcher section = Pattern.compile("(?ms)^### Action required$(.*?)(?=^###? |\\z)").matcher(newer);
-        String steps = newer.length() < changelog.length() && section.find() ? section.group(1).replaceAll("\\s+", " ") : "";
-        return entries.stream().map(Entry::step).distinct().filter(step -> !steps.contains(step)).toList();
+        Matcher section =
+                Pattern.compile("(?ms)^### Action required$(.*?)(?=^###? |\\z)").matcher(newer);
+        String steps = newer.length() < changelog.length() && section.find()
+                ? section.group(1).replaceAll("\\s+", " ")
+                : "";
+        return entries.stream()
+                .map(Entry::step)
+                .distinct()
+                .filter(step -> !steps.contains(step))
+                .toList();
     }
 }

@@ -13,7 +13,8 @@ import java.util.TreeMap;
 
 /** Checks a group of {@link Parcels} that has tolerated other rows on c. Each member keeps its own rows, and serves. */
 final class DivergenceCheck {
-    private static final Map<String, Build> BUILDS = Map.of("a", Build.CORRECT, "b", Build.CORRECT, "c", Build.DIFFERING);
+    private static final Map<String, Build> BUILDS =
+            Map.of("a", Build.CORRECT, "b", Build.CORRECT, "c", Build.DIFFERING);
 
     private DivergenceCheck() {}
 
@@ -32,6 +33,7 @@ final class DivergenceCheck {
                 Replica replica = nodes.replica(id, Parcels.GROUP);
                 assertThat(ParcelValues.ask(replica, Parcels.ROWS)).isNotEmpty().doesNotContain(Parcels.LAST_CITY);
                 written.put(id, ParcelValues.of(replica));
+                SampleNodes.requireNewestLibrary(replica);
             }
         }
         try (SampleNodes nodes = start(sample, expected)) {

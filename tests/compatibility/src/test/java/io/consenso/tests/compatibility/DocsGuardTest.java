@@ -40,7 +40,8 @@ class DocsGuardTest {
     void onlyRemovalsAndNewRequirementsAreDifferences() {
         List<String> frozen = List.of("kv", "kv --a", "kv --b VALUE", "kv requires --b");
 
-        assertThat(OfferedList.compare(frozen, Set.of("kv", "kv --a", "kv --b VALUE", "kv --c", "kv x", "kv x requires --y")))
+        assertThat(OfferedList.compare(
+                        frozen, Set.of("kv", "kv --a", "kv --b VALUE", "kv --c", "kv x", "kv x requires --y")))
                 .isEmpty();
         assertThat(OfferedList.compare(frozen, Set.of("kv", "kv --a VALUE", "kv --b VALUE", "kv requires --a")))
                 .containsExactly("kv --a", "kv requires --a");
@@ -50,7 +51,8 @@ class DocsGuardTest {
     void aDifferenceMustBeListedAndMustExist() {
         var listed = Differences.parse("step: Do it.\n  commands: kv add*\n  chart: image\n");
 
-        assertThat(listed.problems(OfferedList.COMMANDS, List.of("kv add", "kv add --at"))).isEmpty();
+        assertThat(listed.problems(OfferedList.COMMANDS, List.of("kv add", "kv add --at")))
+                .isEmpty();
         assertThat(listed.problems(OfferedList.COMMANDS, List.of("kv add", "image")))
                 .containsExactly("not listed: commands: image");
         assertThat(listed.problems(OfferedList.CHART, List.of())).containsExactly("stale: chart: image");
@@ -137,7 +139,8 @@ class DocsGuardTest {
                   ```
                 """));
 
-        var code = DocumentedCode.of(Releases.CHECKOUT, docs, Map.of("F.java", "// block build/a.md use(\n// with count => 7\n"));
+        var code = DocumentedCode.of(
+                Releases.CHECKOUT, docs, Map.of("F.java", "// block build/a.md use(\n// with count => 7\n"));
 
         assertThat(code.get("blocks/build_a.java")).contains("int count;", "use(count);");
         assertThat(code.get("blocks/build_a_2.java")).isEqualTo("import java.util.List;\nclass Whole {}\n");
@@ -152,7 +155,8 @@ class DocsGuardTest {
 
     private FrozenCode testWith(String body) {
         return new FrozenCode(
-                Map.of("ATest.java", "class ATest { @org.junit.jupiter.api.Test void runs() { " + body + " } }"), scratch);
+                Map.of("ATest.java", "class ATest { @org.junit.jupiter.api.Test void runs() { " + body + " } }"),
+                scratch);
     }
 
     private static List<Differences.Entry> edits(String edit) {

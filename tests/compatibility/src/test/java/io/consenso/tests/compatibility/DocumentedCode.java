@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.compatibility;
 
-
 import io.consenso.tests.compatibility.UserDocs.Block;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,12 +58,14 @@ final class DocumentedCode {
             Block block = docs.javaBlocks(place.group(2)).stream()
                     .filter(each -> each.code().contains(place.group(3)))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("no block fits " + place.group().strip()));
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "no block fits " + place.group().strip()));
             framed.add(block);
             String code = block.code();
             for (Matcher change = CHANGE.matcher(place.group(4)); change.find(); ) {
                 if (!code.contains(change.group(1))) {
-                    throw new IllegalArgumentException("the block has changed: " + place.group().strip());
+                    throw new IllegalArgumentException(
+                            "the block has changed: " + place.group().strip());
                 }
                 code = code.replace(change.group(1), change.group(2));
             }
@@ -86,7 +87,8 @@ final class DocumentedCode {
             } else if (block.code().startsWith("import ")) {
                 sources.put("blocks/" + name + "_" + number + ".java", block.code());
             } else {
-                String given = block.comment().startsWith("given ") ? block.comment().substring("given ".length()) : "";
+                String given =
+                        block.comment().startsWith("given ") ? block.comment().substring("given ".length()) : "";
                 bodies.append("\nclass Block%d { %s; void run() throws Exception {\n%s}}\n"
                         .formatted(number, given, block.code()));
             }

@@ -25,6 +25,7 @@ final class FeesCheck {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             nodes.startAndCheck(group -> new Fees());
             Waiting.get(nodes.replica("a", Fees.GROUP).typed(Fees.SCHEMA).propose(new Fees.SetRate("7")));
+            SampleNodes.requireNewestLibrary(nodes.replica("a", Fees.GROUP));
             for (String id : nodes.members()) {
                 checkParked(nodes, id);
             }
@@ -52,10 +53,13 @@ final class FeesCheck {
             for (String id : nodes.members()) {
                 Replica replica = nodes.replica(id, Fees.GROUP);
                 assertThat(fees(replica)).as("the fees on %s", id).isEqualTo(expected.text("fees"));
-                assertThat(Waiting.get(replica.timers("", ""))).as("the timers on %s", id).isEmpty();
+                assertThat(Waiting.get(replica.timers("", "")))
+                        .as("the timers on %s", id)
+                        .isEmpty();
             }
             Replica a = nodes.replica("a", Fees.GROUP);
             Waiting.get(a.typed(Fees.SCHEMA).propose(new Fees.Open("today", new Fees.Fee(0L))));
+            SampleNodes.requireNewestLibrary(a);
             Waiting.until("the new timer has fired", () -> fees(a).equals(expected.text("fees") + ", today 7"));
         }
     }

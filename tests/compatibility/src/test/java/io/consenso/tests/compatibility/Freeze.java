@@ -17,7 +17,8 @@ final class Freeze {
     /** Takes the folder of the frames, and the folder to replace. */
     public static void main(String[] args) throws Exception {
         UserDocs docs = UserDocs.in(Releases.CHECKOUT);
-        Map<String, String> code = DocumentedCode.of(Releases.CHECKOUT, docs, TextFiles.read(Path.of(args[0]), ".java"));
+        Map<String, String> code =
+                DocumentedCode.of(Releases.CHECKOUT, docs, TextFiles.read(Path.of(args[0]), ".java"));
         Map<String, String> lists = new TreeMap<>();
         Path scratch = Files.createTempDirectory("freeze");
         try {

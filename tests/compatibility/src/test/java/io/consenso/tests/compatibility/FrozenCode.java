@@ -41,7 +41,8 @@ final class FrozenCode {
         }
         List<String> stale = new ArrayList<>();
         for (Differences.Entry edit : edits) {
-            if (failure(edits.stream().filter(other -> !other.equals(edit)).toList()).isEmpty()) {
+            if (failure(edits.stream().filter(other -> !other.equals(edit)).toList())
+                    .isEmpty()) {
                 stale.add("stale: code: " + edit.text());
             }
         }
@@ -68,10 +69,19 @@ final class FrozenCode {
 
     private Optional<String> compile(Path directory) {
         List<String> arguments = new ArrayList<>(List.of(
-                "-proc:none", "-nowarn", "-parameters", "-cp", CLASS_PATH, "-d", directory.resolve("classes").toString()));
-        sources.keySet().forEach(name -> arguments.add(directory.resolve("src").resolve(name).toString()));
+                "-proc:none",
+                "-nowarn",
+                "-parameters",
+                "-cp",
+                CLASS_PATH,
+                "-d",
+                directory.resolve("classes").toString()));
+        sources.keySet()
+                .forEach(name ->
+                        arguments.add(directory.resolve("src").resolve(name).toString()));
         var messages = new ByteArrayOutputStream();
-        int status = ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new));
+        int status =
+                ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new));
         return status == 0 ? Optional.empty() : Optional.of("does not compile:\n" + messages.toString(UTF_8));
     }
 

@@ -20,13 +20,17 @@ final class ImportCheck {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             nodes.start(Ledger::of);
             Replica replica = nodes.replica("a", GROUP);
-            assertThat(Waiting.get(replica.query(Bytes.EMPTY)).toUtf8().lines()).containsExactly(expected.text("state"));
+            assertThat(Waiting.get(replica.query(Bytes.EMPTY)).toUtf8().lines())
+                    .containsExactly(expected.text("state"));
             assertThat(replica.status().version().application()).isEqualTo(SampleNodes.VERSION);
             written = Waiting.get(replica.propose(Bytes.ofUtf8("today"))).toUtf8();
+            SampleNodes.requireNewestLibrary(replica);
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             nodes.start(Ledger::of);
-            assertThat(Waiting.get(nodes.replica("a", GROUP).query(Bytes.EMPTY)).toUtf8().lines())
+            assertThat(Waiting.get(nodes.replica("a", GROUP).query(Bytes.EMPTY))
+                            .toUtf8()
+                            .lines())
                     .containsExactly(expected.text("state"), written);
         }
     }

@@ -82,6 +82,9 @@ final class KeyValueCheck {
                     forAnyKey(node).set(start + ":" + id, "today");
                     values.put(start + ":" + id, "'today'");
                     keys++;
+                    Waiting.until(
+                            id + " has the newest library version",
+                            () -> node.info().contains("library_version:" + SampleNodes.LIBRARY));
                 }
             }
         } finally {

@@ -200,6 +200,7 @@ final class LedgerCheck {
     private void write(Replica replica, String group) throws Exception {
         String line = Waiting.get(replica.propose(Bytes.ofUtf8("today"))).toUtf8();
         assertThat(line).contains("'today'");
+        SampleNodes.requireNewestLibrary(replica);
         assertThat(lines.get(group).stream().map(LedgerCheck::session))
                 .as("the sessions of group %s before a new one", group)
                 .doesNotContain(session(line));

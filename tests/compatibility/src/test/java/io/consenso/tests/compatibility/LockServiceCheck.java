@@ -32,6 +32,7 @@ final class LockServiceCheck {
     private static long takeTurn(SampleNodes nodes, String group) throws Exception {
         try (Coordination client = CoordinationCheck.client(nodes, "a", group, Duration.ofSeconds(2))) {
             Grant grant = Waiting.get(client.lock("file").acquire(Waiting.LIMIT));
+            SampleNodes.requireNewestLibrary(nodes.replica("a", group));
             Waiting.get(client.closeAsync());
             return grant.token();
         }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.compatibility;
 
-
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Member;
@@ -21,8 +20,8 @@ import java.util.zip.ZipFile;
 
 /** Lists the public types on the class path, with the names of the members that an application can use. */
 final class OfferedApi {
-    private static final Pattern PUBLISHED =
-            Pattern.compile("io/consenso/(?!examples/|tests/|lab/|cli/)(?!.*\\b(internal|proto)/)[\\w/]+(\\$[A-Z]\\w*)*\\.class");
+    private static final Pattern PUBLISHED = Pattern.compile(
+            "io/consenso/(?!examples/|tests/|lab/|cli/)(?!.*\\b(internal|proto)/)[\\w/]+(\\$[A-Z]\\w*)*\\.class");
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
 
     private OfferedApi() {}
@@ -32,7 +31,8 @@ final class OfferedApi {
         SortedSet<String> lines = new TreeSet<>();
         for (String file : classFiles()) {
             String name = file.replace(".class", "").replace('/', '.');
-            List<String> simpleNames = List.of(name.substring(name.lastIndexOf('.') + 1).split("\\$", -1));
+            List<String> simpleNames =
+                    List.of(name.substring(name.lastIndexOf('.') + 1).split("\\$", -1));
             // The docs show the methods of a builder without naming its class.
             if (simpleNames.stream().allMatch(simple -> simple.equals("Builder") || words.contains(simple))) {
                 Class<?> type = Class.forName(name, false, OfferedApi.class.getClassLoader());
@@ -49,7 +49,9 @@ final class OfferedApi {
         List<Member> members = new ArrayList<>(List.of(type.getMethods()));
         members.addAll(List.of(type.getFields()));
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            Stream.of(each.getDeclaredMethods()).filter(method -> Modifier.isProtected(method.getModifiers())).forEach(members::add);
+            Stream.of(each.getDeclaredMethods())
+                    .filter(method -> Modifier.isProtected(method.getModifiers()))
+                    .forEach(members::add);
         }
         return members.stream()
                 .filter(member -> member.getDeclaringClass().getName().startsWith("io.consenso."))

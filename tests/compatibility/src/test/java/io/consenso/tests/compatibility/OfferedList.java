@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.compatibility;
 
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

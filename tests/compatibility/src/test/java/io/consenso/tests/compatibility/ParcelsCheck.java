@@ -170,6 +170,7 @@ final class ParcelsCheck {
                     .endsWith(", true");
         }
         ParcelValues.send(replica, new Parcels.Purge(Parcels.LAST_CITY));
+        SampleNodes.requireNewestLibrary(replica);
         assertThat(ParcelValues.ask(replica, Parcels.ROWS)).doesNotContain(Parcels.LAST_CITY);
         return ParcelValues.of(replica);
     }

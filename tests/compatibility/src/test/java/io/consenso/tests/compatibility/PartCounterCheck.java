@@ -29,7 +29,9 @@ final class PartCounterCheck {
                                 Waiting.get(replica.typed(PartCounter.SCHEMA).query(""))))
                         .as("the parts on %s", id)
                         .isGreaterThan(expected.number("parts"));
-                assertThat(Waiting.get(replica.typed(PartCounter.SCHEMA).propose("today"))).isEmpty();
+                assertThat(Waiting.get(replica.typed(PartCounter.SCHEMA).propose("today")))
+                        .isEmpty();
+                SampleNodes.requireNewestLibrary(replica);
             }
         }
     }

@@ -103,6 +103,7 @@ final class PaymentsCheck {
 
     private void propose(Replica replica, String command) throws Exception {
         outcomes.put(command, Payments.outcome(replica, command));
+        SampleNodes.requireNewestLibrary(replica);
     }
 
     private void checkRetries(SampleNodes nodes) throws Exception {

@@ -33,7 +33,9 @@ class ReleasedDocsTest {
 
         List<String> found = OfferedList.compare(frozen, list.lines(words, scratch));
 
-        assertThat(Differences.read().problems(list, found)).as(Differences.PROMISE).isEmpty();
+        assertThat(Differences.read().problems(list, found))
+                .as(Differences.PROMISE)
+                .isEmpty();
     }
 
     @Test
@@ -42,7 +44,9 @@ class ReleasedDocsTest {
     void theCodeCompilesAndRunsAfterTheListedEdits() throws Exception {
         var code = new FrozenCode(TextFiles.read(FROZEN.resolve("code"), ".java"), scratch);
 
-        assertThat(code.problems(Differences.read().of(Differences.CODE))).as(Differences.PROMISE).isEmpty();
+        assertThat(code.problems(Differences.read().of(Differences.CODE)))
+                .as(Differences.PROMISE)
+                .isEmpty();
     }
 
     @Test

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.compatibility;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
@@ -35,6 +37,8 @@ final class SampleNodes implements AutoCloseable {
     /** The version that the programs of the samples declare, where their build has versions. */
     static final int VERSION = 2;
 
+    static final int LIBRARY = ReplicaOptions.defaults().libraryVersion();
+
     private final Path sample;
     private final Expected expected;
     private final MemoryNetwork network = new MemoryNetwork();
@@ -59,6 +63,15 @@ final class SampleNodes implements AutoCloseable {
         founders = expected.words("founders");
         joined = expected.words("joined");
         wanted = expected.find("wanted");
+    }
+
+    /** Checks a replica that has served. Its group must have raised the library version before that. */
+    static void requireNewestLibrary(Replica replica) {
+        assertThat(replica.status().version().library())
+                .as(
+                        "the library version of group %s on %s",
+                        replica.group(), replica.node().self())
+                .isEqualTo(LIBRARY);
     }
 
     /** Makes this node the only voter, as after a restore. */

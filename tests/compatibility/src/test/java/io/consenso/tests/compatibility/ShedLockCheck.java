@@ -24,6 +24,7 @@ final class ShedLockCheck {
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkLocks(replica, expected);
             assertThat(acquires(replica, "today")).as("a new lock is granted").isTrue();
+            SampleNodes.requireNewestLibrary(replica);
             Waiting.get(replica.checkpoint());
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {

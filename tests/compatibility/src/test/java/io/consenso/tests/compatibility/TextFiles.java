@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.compatibility;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +21,8 @@ final class TextFiles {
     static Map<String, String> read(Path base, Path folder, String suffix) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(suffix)).toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(suffix)).toList()) {
                 texts.put(base.relativize(file).toString(), Files.readString(file));
             }
         }
