@@ -1,9 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
+package documented.examples.jobs;
 
 import static documented.examples.jobs.JobQueue.SCHEMA;
 
-import documented.examples.jobs.JobQueue;
 import io.consenso.*;
 import io.consenso.coordination.service.*;
 import io.consenso.runtime.ReplicaOptions;
