@@ -14,7 +14,6 @@ import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.Outcomes;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.LegacyRule;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
@@ -38,7 +37,7 @@ public final class Expiry implements StatePart {
     /** Null unless the state is an open {@code RocksStateMachine}. */
     private @Nullable ExpiringKeys keys;
 
-    /** The same keys, but null below {@link Format#KEY_EXPIRY}, where commands remove and digest them. */
+    /** The same keys, but null under {@link LegacyRule#KEYS_IN_INSERTION_ORDER}, where commands remove and digest them. */
     private @Nullable ExpiringKeys orderedKeys;
 
     private volatile boolean hasKeys;

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.outcome.finality;
 
-import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.request.LocalRequests;
@@ -17,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
 
 /**
  * Holds replies until the log and a majority confirm their outcomes; see {@code ReplicaOptions.Builder.replyAfterSeal}. Their commands
@@ -32,7 +30,6 @@ import org.slf4j.Logger;
  * fails with {@code OutcomeUnknown}, and a remote client asks again.
  */
 final class HeldReplies implements ReplyGate {
-    private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.HeldReplies");
     private static final long BYTES_MAX = 16L << 20;
     private static final int OVERHEAD_BYTES = 256;
 

@@ -30,6 +30,7 @@ final class MappedFile implements Closeable {
     }
 
     /** Maps the first bytes of the file for writing. Extends a shorter file with zeros. */
+    @SuppressWarnings("MustBeClosedChecker") // close() closes the arena
     static MappedFile open(Path path, long bytes) throws IOException {
         Arena arena = Arena.ofShared();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
