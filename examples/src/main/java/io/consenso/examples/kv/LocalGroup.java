@@ -6,6 +6,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,9 +87,12 @@ final class LocalGroup implements UpCluster {
 
     private void addVoter(int node) throws IOException, InterruptedException {
         String id = LocalNodes.id(node);
-        String[] members = IntStream.range(0, node).mapToObj(nodes::peerAddress).toArray(String[]::new);
+        List<String> members =
+                IntStream.range(0, node).mapToObj(nodes::peerAddress).toList();
+        NettyOptions network =
+                NettyOptions.client(members).cluster(KvNode.CLUSTER).build();
         var options = ClientOptions.defaults().withRequestTimeout(CHANGE_TIMEOUT);
-        try (var transport = NettyTransport.client(members);
+        try (var transport = NettyTransport.bind(network);
                 var client = Client.open(transport, KvNode.GROUP, options)) {
             Membership current = client.admin().members().get();
             client.admin()
