@@ -46,7 +46,7 @@ final class FrozenCode {
                 stale.add("stale: code: " + edit.text());
             }
         }
-        return stale;
+        return List.copyOf(stale);
     }
 
     private Optional<String> failure(List<Differences.Entry> edits) throws IOException, InterruptedException {
