@@ -48,8 +48,7 @@ module io.consenso.api {
             io.consenso.coordination,
             io.consenso.micrometer,
             io.consenso.partitions,
-            io.consenso.shedlock,
-            io.consenso.testkit;
+            io.consenso.shedlock;
     exports io.consenso.internal.codec to
             io.consenso.jackson2,
             io.consenso.jackson3,

@@ -7,7 +7,7 @@ import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.Status;
 import io.consenso.internal.advice.WaitLog;
-import io.consenso.internal.calls.LeaderCalls;
+import io.consenso.runtime.LeaderCalls;
 import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import java.util.Comparator;

@@ -30,9 +30,7 @@ import io.consenso.ViewableState;
 import io.consenso.WaitingTimer;
 import io.consenso.engine.EngineFactory;
 import io.consenso.internal.calls.CallTracing;
-import io.consenso.internal.calls.LeaderCalls;
 import io.consenso.internal.metrics.ReplicaFigures;
-import io.consenso.runtime.internal.replica.ReplicaLeaderCalls;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
@@ -88,7 +86,6 @@ public final class Replica implements GroupCalls, AutoCloseable {
     static {
         ReplicaFigures.findWith(replica -> ((Replica) replica).running.figures());
         CallTracing.findWith(Replica.class, replica -> replica.tracing);
-        LeaderCalls.findWith(replica -> new ReplicaLeaderCalls(((Replica) replica).running));
     }
 
     Replica(Node node, String group, RunningReplica running) {
@@ -447,6 +444,10 @@ public final class Replica implements GroupCalls, AutoCloseable {
                     .put(replica.running, () -> replica.node.release(replica.group));
         }
         byHost.forEach(RunningReplica::closeAll);
+    }
+
+    LeaderCalls leaderCalls() {
+        return new LeaderCalls(running);
     }
 
     void setSuspended(boolean isSuspended) {

@@ -8,7 +8,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Status;
 import io.consenso.engine.EngineFactory;
-import io.consenso.internal.calls.LeaderCalls;
+import io.consenso.runtime.LeaderCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

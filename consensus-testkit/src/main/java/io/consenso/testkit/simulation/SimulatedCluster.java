@@ -16,7 +16,7 @@ import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.engine.EngineFactory;
-import io.consenso.internal.calls.LeaderCalls;
+import io.consenso.runtime.LeaderCalls;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
 import io.consenso.forwarding.ForwardingStorage;
-import io.consenso.internal.calls.LeaderCalls;
+import io.consenso.runtime.LeaderCalls;
 import io.consenso.spi.Log;
 import io.consenso.spi.StateDisk;
 import io.consenso.spi.Storage;

@@ -8,7 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.Role;
-import io.consenso.internal.calls.LeaderCalls;
+import io.consenso.runtime.LeaderCalls;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;

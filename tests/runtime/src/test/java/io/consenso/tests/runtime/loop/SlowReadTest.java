@@ -8,7 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.forwarding.ForwardingStorage;
-import io.consenso.internal.calls.LeaderCalls;
+import io.consenso.runtime.LeaderCalls;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;

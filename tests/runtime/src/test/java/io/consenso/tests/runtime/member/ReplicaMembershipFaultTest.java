@@ -13,7 +13,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.MembershipCodec;
-import io.consenso.internal.calls.LeaderCalls;
+import io.consenso.runtime.LeaderCalls;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
