@@ -29,6 +29,7 @@ public final class RowCache implements AutoCloseable {
      * A shared arena counts neither against the JVM's limit on the heap nor against that on direct buffers, unlike an
      * automatic one. Closing it pauses every thread of the JVM for a moment, so all shards use the same one.
      */
+    @SuppressWarnings("MustBeClosedChecker") // close() closes the arena
     private final Arena memory = Arena.ofShared();
 
     private final RowCacheShard[] shards;
