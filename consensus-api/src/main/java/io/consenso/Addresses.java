@@ -234,7 +234,7 @@ public final class Addresses {
         try {
             // URI does not accept every name of an interface as the zone.
             return IPV6.matcher(host).matches() && new URI("//[" + host.split("%", -1)[0] + "]").getHost() != null;
-        } catch (URISyntaxException | NumberFormatException e) {
+        } catch (URISyntaxException | NumberFormatException _) {
             return false;
         }
     }

@@ -25,7 +25,7 @@ public final class MappedFuture {
      */
     public static <A, B> CompletableFuture<B> of(
             CompletableFuture<A> request, Function<? super A, ? extends B> convert) {
-        return of(request, convert, failure -> {});
+        return of(request, convert, _ -> {});
     }
 
     /** Also passes the failure of the request, or null, to an action that runs before all callbacks and must not throw. */

@@ -55,7 +55,7 @@ enum MemberList {
         String list = itemsOf(withItems).replaceFirst(",\\p{javaWhitespace}*+,$", ",");
         List<String> items = split(list);
         for (Hidden hidden : hidden(lines, items)) {
-            if (withItems.size() == 1 && breaksOffAt(hidden, withItems.get(0), lines)) {
+            if (withItems.size() == 1 && breaksOffAt(hidden, withItems.getFirst(), lines)) {
                 throw new IllegalArgumentException(hidden.message());
             }
             warnings.accept(hidden.message());

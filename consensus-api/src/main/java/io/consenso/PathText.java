@@ -48,7 +48,7 @@ public final class PathText {
     private static boolean exists(String text, Path workingDirectory) {
         try {
             return Files.exists(workingDirectory.resolve(text));
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             return false;
         }
     }

@@ -48,7 +48,7 @@ public non-sealed interface PrimaryStateMachine extends ReplicatedState {
      * @param requests the waiting requests, at least one
      */
     default List<Executed> execute(List<Command> requests) {
-        return List.of(execute(requests.get(0)));
+        return List.of(execute(requests.getFirst()));
     }
 
     /**

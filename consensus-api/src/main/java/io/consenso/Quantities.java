@@ -87,9 +87,9 @@ public final class Quantities {
     private static Duration parseIso(String text) {
         try {
             return Duration.ofNanos(Duration.parse(text).toNanos());
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             throw DURATION.refusal("it is no duration of ISO 8601 in days, hours, minutes and seconds", text);
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             throw DURATION.refusal("it exceeds " + DURATION.largest(), text);
         }
     }

@@ -53,10 +53,10 @@ public class RequestFuture<T> extends CompletableFuture<T> {
     public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> action) {
         if (future instanceof RequestFuture<?> request) {
             request.ownCallbackAdder = Thread.currentThread();
-            var unused = future.whenComplete(action);
+            var _ = future.whenComplete(action);
             request.ownCallbackAdder = null;
         } else {
-            var unused = future.whenComplete(action);
+            var _ = future.whenComplete(action);
         }
     }
 

@@ -93,7 +93,7 @@ public final class Schema<C, Q, R, E> {
     private static <T> T decode(Codec<T> codec, Bytes bytes, String what) {
         try {
             return Objects.requireNonNull(codec.decode(bytes));
-        } catch (Exception | StackOverflowError e) {
+        } catch (Exception | StackOverflowError _) {
             throw new ConsensusException.Rejected("the " + what + " cannot be decoded");
         }
     }

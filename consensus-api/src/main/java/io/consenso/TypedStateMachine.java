@@ -63,7 +63,7 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
         try {
             boolean isOwn = getClass().getMethod("apply", Command.class).getDeclaringClass() == TypedStateMachine.class;
             return isOwn ? Optional.of(schema.commands()) : Optional.empty();
-        } catch (NoSuchMethodException | NoClassDefFoundError e) {
+        } catch (NoSuchMethodException | NoClassDefFoundError _) {
             // Another method of the subclass may name a class of an optional library.
             return Optional.empty();
         }

@@ -71,7 +71,7 @@ class GroupCallsTest {
 
         @Override
         public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
-            return subscriber -> {};
+            return _ -> {};
         }
 
         @Override

@@ -104,9 +104,9 @@ class OneLineLoggerTest {
 
         log.warn("{} of {}", 1, new int[] {2, 3}, thrown);
 
-        assertThat(events.get(0).getMessage()).isEqualTo("{} of {}");
-        assertThat(events.get(0).getFormattedMessage()).isEqualTo("1 of [2, 3]");
-        assertThat(((ThrowableProxy) events.get(0).getThrowableProxy()).getThrowable())
+        assertThat(events.getFirst().getMessage()).isEqualTo("{} of {}");
+        assertThat(events.getFirst().getFormattedMessage()).isEqualTo("1 of [2, 3]");
+        assertThat(((ThrowableProxy) events.getFirst().getThrowableProxy()).getThrowable())
                 .isSameAs(thrown);
     }
 }

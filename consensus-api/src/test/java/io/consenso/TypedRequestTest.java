@@ -27,10 +27,10 @@ class TypedRequestTest {
 
     record Count() implements Answer {}
 
-    private final Codec<Order> orders = Codec.of(order -> new byte[1], bytes -> new Submit());
-    private final Codec<Lookup<?>> lookups = Codec.of(lookup -> new byte[2], bytes -> new Size());
+    private final Codec<Order> orders = Codec.of(_ -> new byte[1], _ -> new Submit());
+    private final Codec<Lookup<?>> lookups = Codec.of(_ -> new byte[2], _ -> new Size());
     private final Codec<Answer> answers =
-            Codec.of(answer -> new byte[0], bytes -> bytes.length == 1 ? new JobId() : new Count());
+            Codec.of(_ -> new byte[0], bytes -> bytes.length == 1 ? new JobId() : new Count());
     private final Echo echo = new Echo();
     private final TypedGroup<Order, Lookup<?>, Answer, ?> jobs =
             echo.typed(Schema.of(orders, answers).withQueries(lookups));
@@ -76,7 +76,7 @@ class TypedRequestTest {
 
         @Override
         public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
-            return subscriber -> {};
+            return _ -> {};
         }
 
         @Override

@@ -69,7 +69,7 @@ public final class Arguments {
     public static int execute(CommandLine line, String... args) {
         line.setExpandAtFiles(false);
         if (Arrays.stream(args).anyMatch(argument -> argument.startsWith("@")) && !isValid(line, args)) {
-            line.setExpandAtFiles(true).getCommandSpec().preprocessor((expanded, command, argument, info) -> {
+            line.setExpandAtFiles(true).getCommandSpec().preprocessor((expanded, _, _, _) -> {
                 expanded.removeIf(BYTE_ORDER_MARK.asMatchPredicate());
                 expanded.replaceAll(each -> BYTE_ORDER_MARK.matcher(each).replaceFirst(""));
                 return false;
@@ -83,7 +83,7 @@ public final class Arguments {
             // With a request for help, picocli accepts unknown arguments.
             return line.parseArgs(args).asCommandLineList().stream()
                     .allMatch(command -> command.getUnmatchedArguments().isEmpty());
-        } catch (CommandLine.ParameterException e) {
+        } catch (CommandLine.ParameterException _) {
             return false;
         }
     }
@@ -137,7 +137,7 @@ public final class Arguments {
     private static <T> T number(String text, Function<String, T> parser, int digits) {
         try {
             return parser.apply(text.strip());
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw new TypeConversionException("'" + text + "' is not a whole number of at most " + digits + " digits");
         }
     }

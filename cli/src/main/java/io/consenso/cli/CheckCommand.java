@@ -112,7 +112,7 @@ final class CheckCommand extends GroupCommand {
                     admin.status(member, timeout()),
                     (known, status) -> status.health()
                             .problem()
-                            .filter(text -> status.appliedIndex() < index && known.equals(PENDING))
+                            .filter(_ -> status.appliedIndex() < index && known.equals(PENDING))
                             .map(CheckCommand::problem)
                             .orElse(known));
         }

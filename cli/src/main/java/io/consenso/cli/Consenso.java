@@ -114,8 +114,8 @@ public final class Consenso {
                     parsed.asCommandLineList().forEach(variables::warnOfMisspelt);
                     return new CommandLine.RunLast().execute(parsed);
                 })
-                .setParameterExceptionHandler((e, arguments) -> report(variables.naming(e), e.getCommandLine()))
-                .setExecutionExceptionHandler((e, command, parsed) -> report(e, command));
+                .setParameterExceptionHandler((e, _) -> report(variables.naming(e), e.getCommandLine()))
+                .setExecutionExceptionHandler((e, command, _) -> report(e, command));
     }
 
     private static void addHelp(CommandLine command) {

@@ -74,7 +74,7 @@ abstract class DirectoryCommand extends PrintingCommand {
             StoredGroup stored = new StoredGroup(storage, group);
             if (damage.isEmpty()) {
                 // The checksums are right. This also decodes the commands.
-                stored.forEach(0, content -> {});
+                stored.forEach(0, _ -> {});
             }
             return new GroupRow(
                     group,
@@ -111,7 +111,7 @@ abstract class DirectoryCommand extends PrintingCommand {
 
         @SuppressWarnings("try") // the progress is only closed
         private ReadOnlyStorage open() throws IOException {
-            try (Progress progress = new Progress("reading " + data)) {
+            try (Progress _ = new Progress("reading " + data)) {
                 return ReadOnlyStorage.open(data);
             }
         }

@@ -49,7 +49,7 @@ final class Divergences {
                 .orTimeout(ANSWER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 .thenApply(all ->
                         all.stream().map(found -> Report.of(found, member)).toList())
-                .exceptionally(failure -> List.of());
+                .exceptionally(_ -> List.of());
     }
 
     /** Returns one report for each replica that differs. A vote replaces the reports that have no majority. */

@@ -31,7 +31,7 @@ abstract class EventCommand extends GroupCommand {
         @Override
         int run(Admin admin) {
             List<ShownEvent> events = ShownEvent.ask(admin, consumer);
-            return print(events.isEmpty() ? none() : events.get(0).lines(), events);
+            return print(events.isEmpty() ? none() : events.getFirst().lines(), events);
         }
 
         @Override

@@ -100,14 +100,14 @@ final class FileOwnership implements Closeable {
                     }
                 }
                 visitor.visit(file, view);
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 // After a signal, the command still runs and may delete files.
             }
         }
     }
 
     private void giveBack() throws IOException {
-        forEach((file, view) -> {
+        forEach((_, view) -> {
             PosixFileAttributes found = view.readAttributes();
             if (found.owner().getName().equals(ROOT) && (found.isRegularFile() || found.isDirectory())) {
                 view.setGroup(node.group());
@@ -129,7 +129,7 @@ final class FileOwnership implements Closeable {
         giveBack();
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The process is ending, and the hook runs.
         }
     }

@@ -17,7 +17,7 @@ final class Findings {
     private final Map<String, BitSet> numbers = new LinkedHashMap<>();
 
     void add(int partition, String sentence) {
-        numbers.computeIfAbsent(sentence, first -> new BitSet()).set(partition);
+        numbers.computeIfAbsent(sentence, _ -> new BitSet()).set(partition);
     }
 
     /** Adds why the task has failed, without the name of the group, so that equal failures become one line. */

@@ -44,10 +44,10 @@ final class GetCommand extends StateCommand {
 
     @Override
     void read(StateSource source, Consumer<ShownRow> output) throws IOException {
-        TableScan scan = readsTimers ? null : new TableScan(source, words.get(0), index);
+        TableScan scan = readsTimers ? null : new TableScan(source, words.getFirst(), index);
         hasOpaqueKeys |= scan != null && scan.hasOpaqueKeys();
         for (String key : keys()) {
-            Consumer<ShownRow> target = output.andThen(row -> found.add(key));
+            Consumer<ShownRow> target = output.andThen(_ -> found.add(key));
             if (readsTimers) {
                 String name = KeyText.TEXT.parse(key).toUtf8();
                 source.timers(name, null).stream()

@@ -57,7 +57,7 @@ abstract class GroupCommand extends RemoteCommand {
 
     private String onlyName(NettyTransport transport) {
         Set<String> groups = Client.groups(transport, clientOptions())
-                .exceptionally(failure -> new TreeSet<>())
+                .exceptionally(_ -> new TreeSet<>())
                 .join();
         ReadingCommand.require(
                 !groups.isEmpty(),

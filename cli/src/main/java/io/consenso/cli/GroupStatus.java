@@ -168,10 +168,10 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
             List<CompletableFuture<Optional<MemberDetails>>> asked = ids.stream()
                     .map(id -> admin.details(id, ANSWER_TIMEOUT)
                             .thenApply(Optional::of)
-                            .exceptionally(failure -> Optional.empty()))
+                            .exceptionally(_ -> Optional.empty()))
                     .toList();
             return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(all -> of(
+                    .thenApply(_ -> of(
                             group,
                             ids,
                             asked.stream().flatMap(each -> each.join().stream()).toList()));

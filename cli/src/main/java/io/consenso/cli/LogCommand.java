@@ -199,7 +199,7 @@ final class LogCommand extends ReadingCommand {
     }
 
     private Optional<String> lack(List<String> selected, String place) {
-        return PartitionName.parse(selected.get(0))
+        return PartitionName.parse(selected.getFirst())
                 .filter(part -> part.set().equals(group) && selected.size() < part.count())
                 .map(part -> place + " has only " + selected.size() + " of the " + part.count() + " partitions");
     }
@@ -208,7 +208,7 @@ final class LogCommand extends ReadingCommand {
         require(
                 logs.size() == 1 || (!until.isIndex() && (!since.isIndex() || since.index() == 0)),
                 "each partition has its own indexes; use a time, or name one partition, such as --group="
-                        + logs.get(0).group());
+                        + logs.getFirst().group());
         MergedLogs merged = new MergedLogs(
                 logs,
                 (name, failure) ->

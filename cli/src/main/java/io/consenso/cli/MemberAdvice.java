@@ -29,7 +29,7 @@ final class MemberAdvice {
     }
 
     private void add(String piece, Set<String> ids) {
-        advisers.computeIfAbsent(piece, first -> new TreeSet<>()).addAll(ids);
+        advisers.computeIfAbsent(piece, _ -> new TreeSet<>()).addAll(ids);
     }
 
     boolean contains(String piece) {

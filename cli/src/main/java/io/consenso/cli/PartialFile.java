@@ -41,7 +41,7 @@ final class PartialFile implements Closeable {
         String stem = name.getBytes(StandardCharsets.UTF_8).length <= STEM_BYTES_MAX ? name : "backup";
         try {
             return Files.createFile(target.resolveSibling(stem + ".partial"));
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             String random = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
             return Files.createFile(target.resolveSibling(stem + "." + random + ".partial"));
         }
@@ -81,7 +81,7 @@ final class PartialFile implements Closeable {
         discard();
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The process is ending.
         }
     }

@@ -48,7 +48,7 @@ record PartitionsRecovery(
         others.remove(storage.self());
         String options =
                 "--peers " + new TreeSet<>(peers) + " --lost " + new TreeSet<>(lost) + (isConfirmed ? " --yes" : "");
-        try (Node node = Node.start(network.bind(storage.self(), storage.cluster()), self -> storage)) {
+        try (Node node = Node.start(network.bind(storage.self(), storage.cluster()), _ -> storage)) {
             List<SurvivingCopy> own = new ArrayList<>();
             for (String group : new StoredPartitions(storage).groupsOf(set)) {
                 progress.step("verifying group " + group);

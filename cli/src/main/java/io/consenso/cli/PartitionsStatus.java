@@ -165,7 +165,7 @@ record PartitionsStatus(
                 directory,
                 partitions,
                 picture.map(known -> known.getPause().getPaused()).orElse(null),
-                picture.filter(any -> !partitions.isEmpty())
+                picture.filter(_ -> !partitions.isEmpty())
                         .map(PlacementRow::allIn)
                         .orElse(List.of()),
                 null);

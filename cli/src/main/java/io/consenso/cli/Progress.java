@@ -31,7 +31,7 @@ final class Progress implements AutoCloseable {
     Progress(String first, Duration period, Consumer<String> out) {
         this.out = out;
         step = () -> first;
-        var unused = timer.scheduleWithFixedDelay(this::show, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::show, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Begins the next step. */

@@ -120,6 +120,6 @@ abstract class ReadingCommand extends RemoteCommand {
     static String onlyName(Collection<String> groups) {
         List<String> names = namesOf(groups);
         require(names.size() == 1, "Missing required option: '--group=NAME'; the groups are " + names);
-        return names.get(0);
+        return names.getFirst();
     }
 }

@@ -187,14 +187,14 @@ final class RecoverCommand extends DirectoryCommand {
             survivor = verified(storage, progress);
             progress.step("reading the log, and trying to reach the other members");
             if (!yes) {
-                try (Node node = start(survivor, addresses, self -> storage)) {
+                try (Node node = start(survivor, addresses, _ -> storage)) {
                     return survivor.on(node).check();
                 }
             }
         }
         RocksOptions options =
                 RocksOptions.builder().cluster(survivor.cluster()).build();
-        try (Closeable ownership = FileOwnership.keep(data);
+        try (Closeable _ = FileOwnership.keep(data);
                 Node node = start(survivor, addresses, RocksStorage.at(data, options))) {
             return survivor.on(node).continueAlone(author());
         }
@@ -210,7 +210,7 @@ final class RecoverCommand extends DirectoryCommand {
         if (group == null && groups.size() != 1) {
             throw new IllegalArgumentException(data + " has the groups " + groups + "; name one with --group");
         }
-        String name = group == null ? groups.get(0) : group;
+        String name = group == null ? groups.getFirst() : group;
         progress.step("verifying group " + name);
         Optional<Storage.Damage> damage = storage.verify(name);
         if (damage.isPresent()) {

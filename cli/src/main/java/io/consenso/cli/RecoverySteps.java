@@ -48,7 +48,7 @@ record RecoverySteps(Path data, Network network, Progress progress, Removal remo
                 .filter(plan -> plan.movedAsideOn().contains(self.value()))
                 .map(RecoveryPlan::group)
                 .toList();
-        try (Closeable ownership = FileOwnership.keep(data)) {
+        try (Closeable _ = FileOwnership.keep(data)) {
             if (!chosen.isEmpty()) {
                 continueAlone(chosen, self, cluster, continuing);
             }
@@ -66,7 +66,7 @@ record RecoverySteps(Path data, Network network, Progress progress, Removal remo
             throws IOException {
         RocksOptions options = RocksOptions.builder().cluster(cluster).build();
         try (Storage storage = RocksStorage.at(data, options).open(self);
-                Node node = Node.start(network.bind(self, cluster), same -> storage)) {
+                Node node = Node.start(network.bind(self, cluster), _ -> storage)) {
             for (String group : groups) {
                 progress.step("beginning a new history of group " + group);
                 continuing.with(SurvivingCopy.survivor(node, new StoredGroup(storage, group)));

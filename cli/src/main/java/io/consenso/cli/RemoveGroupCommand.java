@@ -82,7 +82,7 @@ final class RemoveGroupCommand extends DirectoryCommand {
 
     @SuppressWarnings("try") // the ownership is only closed
     private Path move(List<String> groups, Progress progress) throws IOException {
-        try (Closeable ownership = FileOwnership.keep(data)) {
+        try (Closeable _ = FileOwnership.keep(data)) {
             return GroupRemoval.moveAside(data, groups, progress::step);
         }
     }

@@ -132,7 +132,7 @@ final class RepairCommand extends DirectoryCommand {
         }
         Remains remains = remains(progress);
         Map<String, Remains.Group> found =
-                remains.groups().stream().collect(Collectors.toMap(Remains.Group::name, group -> group, (a, b) -> b));
+                remains.groups().stream().collect(Collectors.toMap(Remains.Group::name, group -> group, (_, b) -> b));
         List<Row> rows = new ArrayList<>();
         damaged.forEach((name, damage) -> {
             Remains.Group nothing = new Remains.Group(name, Optional.empty(), true, Optional.empty(), List.of());
@@ -173,7 +173,7 @@ final class RepairCommand extends DirectoryCommand {
                                 && self.map(members::isVoter).orElse(true))
                         .isPresent();
         List<String> copies = StoredMembers.holders(
-                        founders.filter(members -> !group.isCompacted()), group.snapshot(), group.membershipEntries())
+                        founders.filter(_ -> !group.isCompacted()), group.snapshot(), group.membershipEntries())
                 .map(holders -> holders.stream()
                         .filter(peer -> !self.equals(Optional.of(peer)))
                         .map(PeerId::value)
@@ -191,7 +191,7 @@ final class RepairCommand extends DirectoryCommand {
     @SuppressWarnings("try") // the ownership is only closed
     private Path move(Plan plan, Progress progress) throws IOException {
         progress.step("moving the data");
-        try (Closeable ownership = FileOwnership.keep(data)) {
+        try (Closeable _ = FileOwnership.keep(data)) {
             return plan.shared() != null
                     ? RocksStorage.moveAside(data)
                     : GroupRemoval.moveAside(data, plan.movable(), progress::step);

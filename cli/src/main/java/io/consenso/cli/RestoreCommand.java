@@ -251,7 +251,7 @@ final class RestoreCommand extends DirectoryCommand {
     /** An empty directory is as good as any backup of it, because it learns the present from the nodes. */
     private int restoreEmptyDirectory() throws IOException {
         PartitionName name = Optional.ofNullable(group)
-                .filter(given -> isGroupExplicit() && only == null)
+                .filter(_ -> isGroupExplicit() && only == null)
                 .flatMap(PartitionName::parse)
                 .filter(PartitionName::isDirectory)
                 .orElseThrow(() -> new IllegalArgumentException("Missing required parameter: 'FILE'"));
@@ -361,7 +361,7 @@ final class RestoreCommand extends DirectoryCommand {
         if (Files.exists(data.resolve("STORAGE"))) {
             RocksStorage.requireClosed(data);
         }
-        try (Closeable ownership = FileOwnership.keep(data);
+        try (Closeable _ = FileOwnership.keep(data);
                 Storage storage = RocksStorage.at(
                                 data, RocksOptions.builder().cluster(cluster).build())
                         .open(id)) {

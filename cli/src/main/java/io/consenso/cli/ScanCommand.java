@@ -88,7 +88,7 @@ final class ScanCommand extends StateCommand {
                 return;
             }
             page.stream().limit(wanted()).map(ShownRow::of).forEach(output);
-            after = page.get(page.size() - 1).name();
+            after = page.getLast().name();
         }
     }
 

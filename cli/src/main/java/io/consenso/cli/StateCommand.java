@@ -96,15 +96,14 @@ abstract class StateCommand extends ReadingCommand {
         require(temporary == null || Files.isDirectory(temporary), "--temp-dir must name an existing directory");
         BackupFile.Content content = new BackupFile(backup).verify(this::selection);
         if (group != null && content.partitions().isEmpty()) {
-            content.groups().get(0).requireGroup(group);
+            content.groups().getFirst().requireGroup(group);
         }
         try (var in = new PushbackInputStream(Files.newInputStream(backup), PartitionsBackup.MAGIC_BYTES)) {
             PartitionsBackup all = PartitionsBackup.tryRead(in).orElse(null);
             if (all == null) {
                 readBackup(in, this::show);
             } else {
-                all.forEach(
-                        in, selection(all), (number, header, part) -> readBackup(part, outputOf(all.group(number))));
+                all.forEach(in, selection(all), (number, _, part) -> readBackup(part, outputOf(all.group(number))));
             }
         } catch (IOError e) {
             throw new IOException(e.getMessage(), e);

@@ -105,8 +105,7 @@ class StatusCommand extends RemoteCommand {
             for (String name : names) {
                 Client client = Client.open(transport, name, clientOptions());
                 clients.add(client);
-                asked.add(GroupStatus.ask(name, client.admin())
-                        .exceptionally(failure -> new GroupStatus(name, List.of())));
+                asked.add(GroupStatus.ask(name, client.admin()).exceptionally(_ -> new GroupStatus(name, List.of())));
             }
             return asked.stream().map(CompletableFuture::join).toList();
         } finally {
@@ -116,7 +115,7 @@ class StatusCommand extends RemoteCommand {
 
     void show(List<StatusReport> reports) {
         if (group != null) {
-            StatusReport only = reports.get(0);
+            StatusReport only = reports.getFirst();
             print(only.lines(), only instanceof GroupStatus one ? one.members() : only);
             return;
         }
@@ -144,7 +143,7 @@ class StatusCommand extends RemoteCommand {
                     List<StatusReport> groups = ask(transport);
                     clearScreen();
                     show(groups);
-                } catch (CompletionException | IllegalStateException e) {
+                } catch (CompletionException | IllegalStateException _) {
                     clearScreen();
                     print(GroupStatus.NO_ANSWER, List.of());
                 }

@@ -127,7 +127,7 @@ final class TakeOverCommand extends DirectoryCommand {
             throws IOException, InterruptedException {
         List<String> groups = groupsIn(storage);
         try (ArchiveStore store = archive == null ? null : ArchiveStore.open(archive);
-                Node node = Node.start(bound.bind(storage.self(), storage.cluster()), self -> storage)) {
+                Node node = Node.start(bound.bind(storage.self(), storage.cluster()), _ -> storage)) {
             List<SurvivingCopy> own = new ArrayList<>();
             for (String name : groups) {
                 progress.step("verifying group " + name);

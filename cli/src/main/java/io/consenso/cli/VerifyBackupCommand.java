@@ -73,7 +73,7 @@ final class VerifyBackupCommand extends PrintingCommand {
         BackupFile.Content content = new BackupFile(file).verify();
         List<Result> results = content.groups().stream().map(Result::of).toList();
         if (content.partitions().isEmpty()) {
-            return print(results.get(0).line(), results.get(0));
+            return print(results.getFirst().line(), results.getFirst());
         }
         PartitionsBackup all = content.partitions().orElseThrow();
         return print(

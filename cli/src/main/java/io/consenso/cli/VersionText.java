@@ -45,7 +45,7 @@ final class VersionText {
             if (build != null && !row.outside()) {
                 isUpgraded |= build.application() > 1 || (version != null && !version.equals(build));
                 String text = of(build) + (version == null ? "" : "; version in effect: " + of(version));
-                ids.computeIfAbsent(text, first -> new TreeSet<>()).add(row.id());
+                ids.computeIfAbsent(text, _ -> new TreeSet<>()).add(row.id());
             }
         }
         if (!isUpgraded) {

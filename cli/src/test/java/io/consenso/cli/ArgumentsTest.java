@@ -95,12 +95,12 @@ class ArgumentsTest {
 
     /** Returns the value of an option or of the first parameter, as the command would get it. */
     private Object executed(String name, String... arguments) {
-        CommandLine line = Consenso.commandLine(environment).setExecutionStrategy(parsed -> 0);
+        CommandLine line = Consenso.commandLine(environment).setExecutionStrategy(_ -> 0);
         assertThat(Arguments.execute(line, arguments)).isZero();
         CommandSpec command = line.getParseResult().subcommand().commandSpec();
         return name.startsWith("--")
                 ? command.findOption(name).getValue()
-                : command.positionalParameters().get(0).getValue();
+                : command.positionalParameters().getFirst().getValue();
     }
 
     @Test

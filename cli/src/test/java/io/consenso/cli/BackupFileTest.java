@@ -89,7 +89,7 @@ class BackupFileTest {
     }
 
     private void assertOnlyBackup(long index) throws IOException {
-        assertThat(file.verify().groups().get(0).index()).isEqualTo(index);
+        assertThat(file.verify().groups().getFirst().index()).isEqualTo(index);
         try (Stream<Path> files = Files.list(directory)) {
             assertThat(files).containsExactly(file.path());
         }

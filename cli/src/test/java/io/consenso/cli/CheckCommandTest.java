@@ -95,7 +95,7 @@ class CheckCommandTest {
         long entry = member("a")
                 .replica()
                 .propose(Bytes.ofLong(1))
-                .thenApply(reply -> member("a").sum().index)
+                .thenApply(_ -> member("a").sum().index)
                 .get();
 
         member("c").halted().get(60, TimeUnit.SECONDS);

@@ -50,7 +50,8 @@ class CheckResultTest {
     void onlyTheTextThatReleasedBuildsSendDuringASnapshotRepeatsTheCheck() {
         StateDigest busy = new StateDigest(Optional.empty(), Optional.of("it was writing a snapshot; try again"));
 
-        assertThat(CheckResult.of(7, GROUP, Map.of(IDS.get(0), busy), List.of()).isWorthRepeating())
+        assertThat(CheckResult.of(7, GROUP, Map.of(IDS.getFirst(), busy), List.of())
+                        .isWorthRepeating())
                 .isTrue();
         assertThat(resultOf("xx-x").isWorthRepeating()).isFalse();
     }

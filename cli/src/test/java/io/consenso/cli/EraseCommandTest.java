@@ -251,7 +251,7 @@ final class EraseCommandTest {
                             found.put(place, file);
                         }
                     });
-                } catch (NoSuchFileException deleted) {
+                } catch (NoSuchFileException _) {
                     // The node is running.
                 }
                 return FileVisitResult.CONTINUE;
@@ -405,11 +405,11 @@ final class EraseCommandTest {
         machine = isOnDisk ? Orders::new : OrdersInHeap::new;
         options.feedRetention(Duration.ofDays(32)).feedBytesMax(isOnDisk ? 1_000 : 1 << 20);
         Replica a = startGroup();
-        IntStream.range(0, 200).forEach(number -> run(a, "emit " + "x".repeat(500)));
+        IntStream.range(0, 200).forEach(_ -> run(a, "emit " + "x".repeat(500)));
         run(a, "emit $event");
         clockAheadMillis = Duration.ofHours(1).toMillis();
         run(a, "emit $value");
-        IntStream.range(0, 20).forEach(number -> run(a, "emit " + "y".repeat(100)));
+        IntStream.range(0, 20).forEach(_ -> run(a, "emit " + "y".repeat(100)));
         a.checkpoint().join();
         assertThat(search(work.resolve("data/a"), isOnDisk ? ".sst" : "")).containsKeys("event", "value");
 
@@ -503,7 +503,7 @@ final class EraseCommandTest {
         // An open view keeps the member in the middle of its erasure.
         CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
         CompletableFuture<Boolean> release = new CompletableFuture<>();
-        var unused = replicas.get("d").read(TableView.class, view -> isOpen.complete(true) && release.join());
+        var _ = replicas.get("d").read(TableView.class, _ -> isOpen.complete(true) && release.join());
         isOpen.join();
         run(a, "put later yes");
         long before = a.status().snapshotIndex();
@@ -558,7 +558,7 @@ final class EraseCommandTest {
 
             List<CompletableFuture<String>> outcomes = new ArrayList<>();
             PartitionedNodes.until(() -> {
-                outcomes.add(cluster.on("a").eraseDeleted().handle((done, failure) -> String.valueOf(failure)));
+                outcomes.add(cluster.on("a").eraseDeleted().handle((_, failure) -> String.valueOf(failure)));
                 return cluster.on("b").placement().join().nodes().size() == 1 && outcomes.size() > 20;
             });
 

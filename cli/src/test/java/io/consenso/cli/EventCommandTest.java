@@ -21,7 +21,7 @@ class EventCommandTest {
             nodes.machine = RemoveConsumerTest.Echo::new;
             nodes.found("a", "b", "c");
             for (String id : List.of("a", "b", "c")) {
-                nodes.on(id).typed(RemoveConsumerTest.SCHEMA).consumeAll("hook", event -> {
+                nodes.on(id).typed(RemoveConsumerTest.SCHEMA).consumeAll("hook", _ -> {
                     throw new IOException("answered 422");
                 });
             }

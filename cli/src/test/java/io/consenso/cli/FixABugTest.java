@@ -87,7 +87,7 @@ class FixABugTest {
     @BeforeEach
     void runTheFaultyBuild() throws IOException {
         for (String id : ALL) {
-            start(id, ALL, tables -> 10);
+            start(id, ALL, _ -> 10);
         }
         assertThat(deposit(100)).isEqualTo(90);
         shell.await(0, "log DIR/archive", "  100\n");
@@ -117,28 +117,28 @@ class FixABugTest {
         shell.await(0, command("log"), "  100\n", "  200\n", "(version) application 2", "  300\n");
 
         options.version(1);
-        restore(command("restore"), tables -> 10);
+        restore(command("restore"), _ -> 10);
         assertThat(deposit(100)).isEqualTo(180);
     }
 
     @Test
     void withoutAVersionEachBuildRestoresItsMoments() throws IOException {
         long lastFaulty = Long.parseLong(shell.run(0, "log DIR/archive").split(" ", -1)[0]);
-        rollOut(tables -> 1, "a", "b", "c");
+        rollOut(_ -> 1, "a", "b", "c");
         assertThat(deposit(200)).isEqualTo(289);
         shell.await(0, command("check"));
         shell.await(0, command("log"), "  200\n");
         PartitionedNodes.until(() -> archivedSnapshot() >= lastFaulty);
 
-        restore("restore DIR/archive --id a --data DIR/data/a", tables -> 1);
+        restore("restore DIR/archive --id a --data DIR/data/a", _ -> 1);
         assertThat(deposit(100)).isEqualTo(388);
-        restore(command("restore"), tables -> 10);
+        restore(command("restore"), _ -> 10);
         assertThat(deposit(100)).isEqualTo(180);
     }
 
     private long archivedSnapshot() {
         try (ArchiveStore store = ArchiveStore.open(directory.resolve("archive").toString())) {
-            return new LogCoverage(new Archive(store).histories("account").get(0))
+            return new LogCoverage(new Archive(store).histories("account").getFirst())
                     .newestSnapshot()
                     .index();
         } catch (IOException e) {

@@ -173,7 +173,7 @@ class GuideTest {
     private void act(List<String> words) throws Exception {
         List<String> ids = words.subList(1, words.size());
         for (String id : ids) {
-            switch (words.get(0)) {
+            switch (words.getFirst()) {
                 case "start" -> replicas.put(id, replica(id, ids).start());
                 case "restart" ->
                     replicas.put(id, replica(id, IDS.subList(0, 3)).start());

@@ -293,7 +293,7 @@ class LogCommandTest {
         }
         try (RocksStorage storage = RocksStorage.openExisting(directory.resolve("a"))) {
             long last = storage.log("g").lastIndex();
-            Entry entry = storage.log("g").entries(last, last + 1, 1).get(0);
+            Entry entry = storage.log("g").entries(last, last + 1, 1).getFirst();
             List<Entry> later = List.of(new Entry(last + 2, entry.epoch(), entry.kind(), entry.payload()));
             storage.write(List.of(new Storage.GroupBatch(
                     "g", new Log.Batch(Optional.empty(), OptionalLong.empty(), later, Optional.empty()))));

@@ -21,7 +21,7 @@ final class NoState implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        return out -> {};
+        return _ -> {};
     }
 
     @Override

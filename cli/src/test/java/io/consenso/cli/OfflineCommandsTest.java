@@ -75,7 +75,7 @@ final class OfflineCommandsTest {
     }
 
     private void damageSnapshot(String group, int at) throws IOException {
-        Path file = find(data, "snapshots.\\d+-" + group + ".*snapshot").get(0);
+        Path file = find(data, "snapshots.\\d+-" + group + ".*snapshot").getFirst();
         byte[] content = Files.readAllBytes(file);
         content[at] ^= 1;
         Files.write(file, content);
@@ -112,7 +112,7 @@ final class OfflineCommandsTest {
     }
 
     private Path aside() throws IOException {
-        return find(data, "damaged-\\d+").get(0);
+        return find(data, "damaged-\\d+").getFirst();
     }
 
     @Test

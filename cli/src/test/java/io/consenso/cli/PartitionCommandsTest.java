@@ -146,7 +146,7 @@ class PartitionCommandsTest {
                 "iB free",
                 "if the application calls of(key)",
                 "The key '123456789' belongs to " + group + ", on a");
-        PartitionedNodes.until(() -> nodes.placement().nodes().get(0).sizeBytes() > 0);
+        PartitionedNodes.until(() -> nodes.placement().nodes().getFirst().sizeBytes() > 0);
         assertThat(nodes.run(2, "resume-moves @a --group " + group)).contains("names one group");
         assertThat(nodes.run(2, "status --key k @a --group " + group)).contains("--key needs partitions");
         nodes.run(0, "resume-moves --timeout=1m @c");

@@ -127,7 +127,7 @@ final class PartitionedNodes implements AutoCloseable {
                         .copies(copies)
                         .zone("zone-" + id)
                         .engine(engine)
-                        .stateMachine(partition -> machine.get())
+                        .stateMachine(_ -> machine.get())
                         .options(
                                 options.servesClients(true).requestTimeout(LONG).build())
                         .autopilot(AutopilotOptions.defaults().withInterval(interval))
@@ -238,12 +238,12 @@ final class PartitionedNodes implements AutoCloseable {
         try {
             until(() -> {
                 outputs.add(0, run(line));
-                return exitCode == expectedCode && Stream.of(parts).allMatch(outputs.get(0)::contains);
+                return exitCode == expectedCode && Stream.of(parts).allMatch(outputs.getFirst()::contains);
             });
         } catch (AssertionError e) {
-            throw new AssertionError(line + ": " + exitCode + "\n" + outputs.get(0), e);
+            throw new AssertionError(line + ": " + exitCode + "\n" + outputs.getFirst(), e);
         }
-        return outputs.get(0);
+        return outputs.getFirst();
     }
 
     @Override

@@ -31,7 +31,7 @@ class PartitionsStatusTest {
                     .setWanted(true);
         }
         partitions.forEach(
-                any -> picture.addPartitionsBuilder().addHolders(0).addWanted(0).addTarget(0));
+                _ -> picture.addPartitionsBuilder().addHolders(0).addWanted(0).addTarget(0));
     }
 
     private static GroupStatus.Row row(
@@ -51,7 +51,7 @@ class PartitionsStatusTest {
     }
 
     private PartitionsStatus status() {
-        return PartitionsStatus.of("orders", Map.of(), id -> true, Optional.of(picture.build()), HEALTHY, partitions);
+        return PartitionsStatus.of("orders", Map.of(), _ -> true, Optional.of(picture.build()), HEALTHY, partitions);
     }
 
     @Test

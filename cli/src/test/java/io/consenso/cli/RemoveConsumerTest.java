@@ -60,7 +60,7 @@ class RemoveConsumerTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

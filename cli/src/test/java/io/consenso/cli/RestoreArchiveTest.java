@@ -154,7 +154,7 @@ class RestoreArchiveTest {
     private static long completeUntil(ArchiveStore store, int number) {
         try {
             var histories = new Archive(store).histories("orders." + number + "-of-4");
-            return histories.isEmpty() ? 0 : histories.get(0).completeUntilMillis();
+            return histories.isEmpty() ? 0 : histories.getFirst().completeUntilMillis();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

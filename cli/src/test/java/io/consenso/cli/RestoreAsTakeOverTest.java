@@ -109,7 +109,7 @@ class RestoreAsTakeOverTest {
         try (ArchiveStore store = ArchiveStore.open(directory.resolve("archive").toString())) {
             Archive archive = new Archive(store);
             for (String group : archive.groups()) {
-                first.add(archive.histories(group).get(0).identity().toString());
+                first.add(archive.histories(group).getFirst().identity().toString());
             }
         }
         nodes.run(0, "restore DIR/archive --id b --data DIR/b");

@@ -49,7 +49,7 @@ final class SeatTables extends RocksStateMachine<String, Bytes, String, Bytes> {
     private static final Table<String, String> BLOBS = Table.of("blobs", CUSTOM, Codec.UTF8);
     private static final Table<Long, String> PRICES = Table.of("prices", Codec.LONG, Codec.LONG)
             .convertedIn(
-                    2, Codec.UTF8, (id, price) -> price + "EUR", (id, text) -> Long.parseLong(text.replace("EUR", "")));
+                    2, Codec.UTF8, (_, price) -> price + "EUR", (_, text) -> Long.parseLong(text.replace("EUR", "")));
 
     SeatTables() {
         super(Schema.of(Codec.UTF8, Codec.UTF8), List.of(SEATS, EVERY, BLOBS, PRICES), List.of(BY_SALE, LATER));
@@ -62,7 +62,7 @@ final class SeatTables extends RocksStateMachine<String, Bytes, String, Bytes> {
     /** A blob of 13 bytes stops the migration. */
     @Override
     protected List<MigrationStep> migrationSteps() {
-        return List.of(MigrationStep.index(2, LATER), MigrationStep.convert(2, BLOBS, BLOBS, (key, value) -> {
+        return List.of(MigrationStep.index(2, LATER), MigrationStep.convert(2, BLOBS, BLOBS, (_, value) -> {
             if (value.length() == 13) {
                 throw new IllegalStateException("unlucky");
             }

@@ -111,7 +111,7 @@ final class StateCommandsTest {
     private void write(String... commands) {
         Stream.of(commands)
                 .forEach(command ->
-                        replicas.get(0).propose(Bytes.ofUtf8(command)).join());
+                        replicas.getFirst().propose(Bytes.ofUtf8(command)).join());
     }
 
     private String run(int exitCode, String line) {
@@ -194,7 +194,7 @@ final class StateCommandsTest {
 
     @Test
     void hidesStaleEntriesAndPassesLongValues() throws IOException {
-        start(1, replica -> {});
+        start(1, _ -> {});
         write("blob a 3000000", "blob b 3000000", "blob c 3000000", "blob d 9000000", "blob e 1");
         write("open aida 12000", "open carmen 1", "cancel aida 0", "sell aida 11999");
         run(0, "backup DIR/backup");
@@ -210,7 +210,7 @@ final class StateCommandsTest {
 
     @Test
     void showsTimers() throws IOException {
-        start(1, replica -> {});
+        start(1, _ -> {});
 
         write("timers hold/ 600", "lease other 3600000");
         run(0, "backup DIR/backup");
@@ -230,10 +230,10 @@ final class StateCommandsTest {
 
     @Test
     void showsTheFormerRowsUntilAMigrationEnds() throws IOException {
-        start(1, replica -> {});
+        start(1, _ -> {});
         write("prices 5EUR 3000", "sell aida 1", "blob a 13");
-        replicas.remove(0).close();
-        Replica upgraded = nodes.get(0)
+        replicas.removeFirst().close();
+        Replica upgraded = nodes.getFirst()
                 .replica("hall")
                 .engine(Raft.engine())
                 .stateMachine(new SeatTables())
@@ -305,10 +305,10 @@ final class StateCommandsTest {
                 .partitions(2)
                 .copies(1)
                 .engine(Raft.engine())
-                .stateMachine(number -> new SeatTables())
+                .stateMachine(_ -> new SeatTables())
                 .options(options.build())
                 .drainTimeout(Duration.ZERO)
-                .start(nodes.get(0), () -> wanted)) {
+                .start(nodes.getFirst(), () -> wanted)) {
             partitions.partition(0).propose(Bytes.ofUtf8("open tosca 1")).join();
             partitions.partition(1).propose(Bytes.ofUtf8("open aida 2")).join();
             run(0, "backup DIR/backup");
@@ -341,9 +341,9 @@ final class StateCommandsTest {
 
     @Test
     void showsTheLogAroundASnapshotAndFailsIfTheOutputIsLost() throws IOException {
-        start(1, replica -> {});
+        start(1, _ -> {});
         write("sell aida 1");
-        replicas.get(0).checkpoint().join();
+        replicas.getFirst().checkpoint().join();
         write("sell aida 2");
         for (String line : List.of("scan seats", "get seats aida,1", "log")) {
             PrintWriter full = new PrintWriter(new StringWriter());
@@ -358,7 +358,7 @@ final class StateCommandsTest {
         assertThat(all).hasSize(2);
         String since = " --since=" + all.get(1).split(" ", -1)[0];
         assertThat(run(0, "log" + since).lines()).containsExactly(all.get(1));
-        nodes.remove(0).close();
+        nodes.removeFirst().close();
         assertThat(run(0, "log --data=DIR/a" + since)).hasLineCount(1).contains("sell aida 2");
     }
 

@@ -196,7 +196,7 @@ final class StateInFilesTest {
 
     @Test
     void aChangedFileIsNamedAndItsOnlyCopyStays() throws IOException {
-        Files.writeString(children(filesIn(data)).get(0), "bad");
+        Files.writeString(children(filesIn(data)).getFirst(), "bad");
 
         assertThat(run(Consenso.FAILED, "verify", "--data=" + data)).contains("DAMAGED", "command-", "has changed");
         assertThat(run(Consenso.FAILED, "repair", "--yes", "--data=" + data)).contains("this is the only copy");
@@ -228,7 +228,7 @@ final class StateInFilesTest {
 
     @Test
     void aRemovedGroupLeavesNoFilesAndItsCopyHasThem() throws IOException {
-        Path aside = GroupRemoval.moveAside(data, List.of(GROUP), step -> {});
+        Path aside = GroupRemoval.moveAside(data, List.of(GROUP), _ -> {});
 
         assertThat(children(data.resolve("snapshots"))).isEmpty();
         assertThat(children(filesIn(aside))).hasSize(2);

@@ -204,12 +204,12 @@ class TakeOverCommandTest {
             stop("ae");
         }
 
-        assertThat(takeOver(1, "d", " --yes --archive " + archive).get(0))
+        assertThat(takeOver(1, "d", " --yes --archive " + archive).getFirst())
                 .contains("the archive reaches", "restore --take-over", "Nothing has changed");
         Path misspelt = directory.resolve("archiv");
-        assertThat(takeOver(1, "d", " --yes --archive " + misspelt).get(0)).contains("the archive has nothing");
+        assertThat(takeOver(1, "d", " --yes --archive " + misspelt).getFirst()).contains("the archive has nothing");
         assertThat(misspelt).doesNotExist();
-        assertThat(takeOver(0, "de", " --yes --archive " + archive).get(0)).contains("continues on e", "Done.");
+        assertThat(takeOver(0, "de", " --yes --archive " + archive).getFirst()).contains("continues on e", "Done.");
     }
 
     static Stream<EngineFactory<?>> unusualEngines() {
@@ -252,7 +252,7 @@ class TakeOverCommandTest {
             stop("a");
         }
 
-        assertThat(takeOver(1, "d", " --yes --archive " + archive).get(0))
+        assertThat(takeOver(1, "d", " --yes --archive " + archive).getFirst())
                 .contains("the archive has the newer histories", "Nothing has changed");
     }
 
@@ -285,7 +285,7 @@ class TakeOverCommandTest {
         takeOver(0, "ab", " --yes");
         found("ab", "");
         start("ef", list("ef", "ab"));
-        CompletableFuture<Bytes> early = replicas("e").get(0).propose(Bytes.ofUtf8("spent twice"));
+        CompletableFuture<Bytes> early = replicas("e").getFirst().propose(Bytes.ofUtf8("spent twice"));
         awaitEnd("ef");
         assertThatThrownBy(early::join).hasCauseInstanceOf(ConsensusException.class);
         assertState("ab", "1\n");
@@ -413,7 +413,7 @@ class TakeOverCommandTest {
     }
 
     private long appliedIndex(String id) {
-        return replicas(id).get(0).status().appliedIndex();
+        return replicas(id).getFirst().status().appliedIndex();
     }
 
     private static long archivedIndex(ArchiveStore store) {

@@ -59,7 +59,7 @@ class VerifyArchiveTest {
     void failsAtAGap() throws IOException {
         write("kv")
                 .snapshot(new LogPoint(9, 0), new SnapshotTime(0, 0), List.of())
-                .step((offset, length) -> Bytes.EMPTY);
+                .step((_, _) -> Bytes.EMPTY);
         assertThat(verify(1, directory.toString())).contains("has a gap", "to entry 3", "from entry 9");
     }
 

@@ -221,7 +221,7 @@ public final class Autopilot implements AutoCloseable {
     public static void closeAll(Collection<Autopilot> autopilots) {
         List<Autopilot> all = List.copyOf(autopilots);
         if (!all.isEmpty()) {
-            Surroundings.runOnPlatformThread(all.get(0).host, () -> leaveAndClose(all));
+            Surroundings.runOnPlatformThread(all.getFirst().host, () -> leaveAndClose(all));
         }
     }
 

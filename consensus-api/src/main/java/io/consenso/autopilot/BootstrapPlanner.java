@@ -58,7 +58,7 @@ record BootstrapPlanner(GroupView now) {
         }
         PeerId best = now.saying(members, report -> !report.ledMembers().isEmpty()).stream()
                 .findFirst()
-                .orElse(members.get(0));
+                .orElse(members.getFirst());
         return "waits until the group adds this replica"
                 + now.report(best)
                         .flatMap(Report::advice)
@@ -146,7 +146,8 @@ record BootstrapPlanner(GroupView now) {
                 needed,
                 report -> report.phase() == Phase.RESTORED && report.health().isLive());
         return restored.size() == 1
-                ? Optional.of(Step.Wait.expected("waits until " + restored.get(0) + " has started the restored group"))
+                ? Optional.of(
+                        Step.Wait.expected("waits until " + restored.getFirst() + " has started the restored group"))
                 : Optional.empty();
     }
 

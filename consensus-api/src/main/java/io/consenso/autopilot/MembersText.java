@@ -41,7 +41,7 @@ final class MembersText {
         });
         Wanted.requireVoter(members);
         if (!warnings.isEmpty() && !text.equals(lastText)) {
-            LOG.warn("the wanted members are only {}: {}", members.keySet(), warnings.get(0));
+            LOG.warn("the wanted members are only {}: {}", members.keySet(), warnings.getFirst());
         }
         lastText = text;
         return Collections.unmodifiableMap(members);

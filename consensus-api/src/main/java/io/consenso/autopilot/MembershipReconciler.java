@@ -349,7 +349,7 @@ final class MembershipReconciler {
                 || (members.contains(peer) && peerHealth.hasLostStorage(peer) && !mayLeave(peer));
         if (lacking.stream().allMatch(isBarred)) {
             return Step.Wait.fault(
-                    "cannot add " + lacking.get(0) + ", because at most half of the voters can be witnesses;"
+                    "cannot add " + lacking.getFirst() + ", because at most half of the voters can be witnesses;"
                             + " take a witness from the wanted members, or add a member with data");
         }
         String reason = peerHealth.describe(lacking);

@@ -58,7 +58,7 @@ final class NodeChannel implements Transport.Receiver {
         NodeWatch watch = channel.used
                 .computeIfAbsent(
                         new WatchKey(node.host(), options.interval()),
-                        key -> new RefCounted<>(new NodeWatch(channel, node, options)))
+                        _ -> new RefCounted<>(new NodeWatch(channel, node, options)))
                 .acquire();
         channel.listWatches();
         return watch;
@@ -69,7 +69,7 @@ final class NodeChannel implements Transport.Receiver {
         try {
             channel.transport.subscribe(AutopilotChannel.OF_NODES, channel);
             channel.isSubscribed = true;
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             LOG.info("{}: its autopilots cannot rest, because others use the transport through a wrapper", node.self());
         }
         OPEN.put(channel.transport, new WeakReference<>(channel));

@@ -108,8 +108,8 @@ final class NodeWatch {
 
     /** Reports the changes of these peers to the autopilot, in place of those before. */
     synchronized void subscribe(Watched autopilot, Set<PeerId> peers) {
-        peers.forEach(peer ->
-                polled.computeIfAbsent(peer, first -> new Polled()).groups.add(autopilot));
+        peers.forEach(
+                peer -> polled.computeIfAbsent(peer, _ -> new Polled()).groups.add(autopilot));
         polled.forEach((peer, state) -> {
             if (!peers.contains(peer)) {
                 state.groups.remove(autopilot);
@@ -162,7 +162,7 @@ final class NodeWatch {
     private static void look(Watched autopilot) {
         try {
             autopilot.look().run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // Its own round fails in the same way, and logs that.
             autopilot.onNews().run();
         }

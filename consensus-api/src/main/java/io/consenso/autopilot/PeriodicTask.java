@@ -38,7 +38,7 @@ record PeriodicTask(String name, Host.Lane lane, Duration interval, Runnable tas
     static void after(Host.Lane lane, long delayNanos, Runnable task) {
         try {
             lane.after(delayNanos, task);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             lane.defer(task);
         }
     }

@@ -16,7 +16,7 @@ final class ReplicaEvents implements ReplicaListener {
     /** @param end also runs if the replica is closed already */
     void subscribe(Runnable change, Runnable end) {
         onChange = change;
-        var unused = closed.thenRun(end);
+        var _ = closed.thenRun(end);
     }
 
     @Override

@@ -265,7 +265,7 @@ final class ReportExchange implements Transport.Receiver {
         if (answer != null) {
             expected.merge(peer, answer.askedAtNanos(), (one, other) -> one - other > 0 ? one : other);
         }
-        expected.computeIfPresent(peer, (same, heardAtNanos) -> heardAtNanos + nanos);
+        expected.computeIfPresent(peer, (_, heardAtNanos) -> heardAtNanos + nanos);
     }
 
     /** Returns whether all peers have answered the last question. */

@@ -128,7 +128,7 @@ final class RoundScheduler {
         if (isQueued.compareAndSet(false, true)) {
             try {
                 lane.defer(this::runQueued);
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 // The timer or the next call of resume makes up for it.
                 isQueued.set(false);
             }

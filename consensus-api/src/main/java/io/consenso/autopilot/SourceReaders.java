@@ -60,7 +60,7 @@ final class SourceReaders {
     /** Returns the reader of a source. The caller must {@link #release} it once. */
     synchronized WantedReader acquire(String name, WantedMembers source) {
         WantedReader reader = readers.computeIfAbsent(
-                        new Source(source), first -> new RefCounted<>(new WantedReader(name, source, node, options)))
+                        new Source(source), _ -> new RefCounted<>(new WantedReader(name, source, node, options)))
                 .acquire();
         list();
         return reader;

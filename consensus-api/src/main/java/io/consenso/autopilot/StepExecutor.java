@@ -91,10 +91,12 @@ final class StepExecutor {
                 .filter(step -> !isBusy && isOwn(step, status) && waitedNanos(step, nowNanos) >= options.freshNanos())
                 .min(Comparator.comparingLong(step -> -waitedNanos(step, nowNanos)))
                 .ifPresent(step -> attempt(step, index, nowNanos));
-        String remark = isHeldBack.test(steps.get(0))
+        String remark = isHeldBack.test(steps.getFirst())
                 ? ", once the source of the wanted members has seen the last change"
-                : failureOf(steps.get(0)).map(why -> ", but that fails: " + why).orElse("");
-        replica.advise(waits.update(steps.get(0).advice().map(advice -> advice.append(remark)), nowNanos));
+                : failureOf(steps.getFirst())
+                        .map(why -> ", but that fails: " + why)
+                        .orElse("");
+        replica.advise(waits.update(steps.getFirst().advice().map(advice -> advice.append(remark)), nowNanos));
     }
 
     /**
@@ -124,7 +126,7 @@ final class StepExecutor {
         Attempt attempt = new Attempt(index, nowNanos, begin(step), failureOf(step));
         attempts.put(step, attempt);
         last = Optional.of(attempt);
-        var unused = attempt.failure().thenRun(onEnd);
+        var _ = attempt.failure().thenRun(onEnd);
     }
 
     private static boolean isOwn(Step step, Status status) {
@@ -152,7 +154,7 @@ final class StepExecutor {
         } catch (IllegalArgumentException e) {
             done = CompletableFuture.failedFuture(e);
         }
-        return done.handle((result, failure) -> Optional.ofNullable(failure).map(ForeignText::reason));
+        return done.handle((_, failure) -> Optional.ofNullable(failure).map(ForeignText::reason));
     }
 
     /** Warns of a wait that has become overdue while the autopilot rests. Any thread. */

@@ -67,9 +67,9 @@ final class WantedReader {
     void addListener(Runnable onChange) {
         listeners.add(onChange);
         announcing.ifPresent(approving -> approving.onChange(() -> {
-            var unused = readNow();
+            var _ = readNow();
         }));
-        var unused = readNow();
+        var _ = readNow();
         PeriodicTask.after(lane, options.settleNanos(), () -> readThen(onChange));
     }
 
@@ -78,7 +78,7 @@ final class WantedReader {
     }
 
     private void readThen(Runnable task) {
-        var unused = readNow().thenRun(task);
+        var _ = readNow().thenRun(task);
     }
 
     private void notifyListeners() {
@@ -131,7 +131,7 @@ final class WantedReader {
                 return;
             }
         }
-        var unused = readNow();
+        var _ = readNow();
     }
 
     /** Reads on the calling thread, unless a read is in progress. */

@@ -110,7 +110,7 @@ public final class Admin implements GroupAdmin {
     public CompletableFuture<Membership> members() {
         CompletableFuture<MemberStatus> status = status(FallbackTarget.TO_LEADER, timeout);
         CompletableFuture<Membership> members = status.thenApply(MemberStatus::membership);
-        var unused = members.whenComplete((known, failure) -> RequestFuture.abandon(status));
+        var _ = members.whenComplete((_, _) -> RequestFuture.abandon(status));
         return members;
     }
 
@@ -144,22 +144,22 @@ public final class Admin implements GroupAdmin {
     @Override
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
         return client.call(
-                ClientFrame.newRequest().setTransferTo(to.value()), FallbackTarget.TO_LEADER, timeout, answer -> to);
+                ClientFrame.newRequest().setTransferTo(to.value()), FallbackTarget.TO_LEADER, timeout, _ -> to);
     }
 
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
         CompletableFuture<String> removed = client.call(
-                ClientFrame.newRequest().setRemoveConsumer(name), FallbackTarget.TO_LEADER, timeout, answer -> name);
-        return MappedFuture.of(removed, ignored -> null);
+                ClientFrame.newRequest().setRemoveConsumer(name), FallbackTarget.TO_LEADER, timeout, _ -> name);
+        return MappedFuture.of(removed, _ -> null);
     }
 
     @Override
     public CompletableFuture<Void> skipEvent(String consumer, EventPosition event) {
         SkipEvent.Builder skip = SkipEvent.newBuilder().setConsumer(consumer).setNext(Place.encode(event));
-        CompletableFuture<EventPosition> skipped = client.call(
-                ClientFrame.newRequest().setSkipEvent(skip), FallbackTarget.TO_LEADER, timeout, answer -> event);
-        return MappedFuture.of(skipped, ignored -> null);
+        CompletableFuture<EventPosition> skipped =
+                client.call(ClientFrame.newRequest().setSkipEvent(skip), FallbackTarget.TO_LEADER, timeout, _ -> event);
+        return MappedFuture.of(skipped, _ -> null);
     }
 
     @Override
@@ -245,7 +245,7 @@ public final class Admin implements GroupAdmin {
         continueWith(taken, done, answer -> new Download(answer, out, done).next());
         // As with members(), handlers of the result get a failure inside a CompletionException.
         CompletableFuture<Backup> result = done.copy();
-        var unused = result.whenComplete((backup, failure) -> {
+        var _ = result.whenComplete((_, _) -> {
             RequestFuture.abandon(done);
             RequestFuture.abandon(taken);
         });
@@ -258,7 +258,7 @@ public final class Admin implements GroupAdmin {
 
     /** Takes the next step of a backup that has not ended. The stream belongs to the application and may throw anything. */
     private static void continueWith(CompletableFuture<Calls.Answer> call, CompletableFuture<Backup> done, Step step) {
-        var unused = call.whenComplete((answer, failure) -> {
+        var _ = call.whenComplete((answer, failure) -> {
             try {
                 if (failure != null) {
                     done.completeExceptionally(failure);

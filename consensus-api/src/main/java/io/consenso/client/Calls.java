@@ -250,7 +250,7 @@ final class Calls {
                 if (call.isDeclined) {
                     send(call, nowNanos);
                 } else {
-                    doubtful.computeIfAbsent(call.sentTo.orElseThrow(), peer -> new ArrayList<>())
+                    doubtful.computeIfAbsent(call.sentTo.orElseThrow(), _ -> new ArrayList<>())
                             .add(call);
                 }
                 routes.search(nowNanos);
@@ -292,7 +292,7 @@ final class Calls {
     }
 
     private QueryWindow windowOf(PeerId peer) {
-        return windows.computeIfAbsent(peer, unused -> new QueryWindow());
+        return windows.computeIfAbsent(peer, _ -> new QueryWindow());
     }
 
     /** Returns the peer for the request, and notes in it where that peer must forward it. */
@@ -417,7 +417,7 @@ final class Calls {
                 call.hasBegun &= reply.getFailure().getBusy();
             }
             call.notForwarded = Optional.of(ForeignText.line(reply.getFailure().getMessage()))
-                    .filter(reason -> call.request.hasForwardTo());
+                    .filter(_ -> call.request.hasForwardTo());
             return;
         }
         PeerId member = routes.nameOf(from);

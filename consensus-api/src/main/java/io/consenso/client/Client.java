@@ -349,7 +349,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         CallRequest<T> call = new CallRequest<>(
                 calls, completions, request, target, WaitedTime.remainingOf(nanosOf(timeout)), host.nanoTime(), decode);
         if (submissions.add(call) && call.isDroppable) {
-            RequestFuture.whenDone(call.future, (value, failure) -> submissions.drop(call));
+            RequestFuture.whenDone(call.future, (_, _) -> submissions.drop(call));
         }
         return call.future;
     }
@@ -460,7 +460,7 @@ public final class Client implements GroupCalls, AutoCloseable {
     }
 
     private void closeSession(CompletableFuture<Boolean> done) {
-        Calls.Caller caller = (answer, failure) -> done.complete(true);
+        Calls.Caller caller = (_, _) -> done.complete(true);
         beginSubmitted();
         long now = host.nanoTime();
         commands.close(now)

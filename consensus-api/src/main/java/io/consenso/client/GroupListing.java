@@ -28,7 +28,7 @@ final class GroupListing {
     }
 
     private void ask(Calls.Target node, String after) {
-        var unused = client.call(ClientRequest.newBuilder().setGroupsAfter(after), node, timeout, answer -> answer)
+        var _ = client.call(ClientRequest.newBuilder().setGroupsAfter(after), node, timeout, answer -> answer)
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         onPage(answer);

@@ -30,7 +30,7 @@ abstract class Request<T> extends Callback {
 
     private @Nullable T value;
     private @Nullable Throwable failure;
-    private Consumer<Request<?>> release = request -> {};
+    private Consumer<Request<?>> release = _ -> {};
 
     /** @param isCounted whether it takes a place among the pending requests */
     Request(Origin origin, int bytes, boolean isCounted, long deadlineNanos) {

@@ -116,7 +116,7 @@ final class Routes {
 
     /** Returns any process that answers, even if it is no member. */
     Optional<PeerId> first() {
-        return find(location -> true);
+        return find(_ -> true);
     }
 
     /** Returns a replica that is ready and has a state machine. */
@@ -129,7 +129,7 @@ final class Routes {
     }
 
     Optional<PeerId> forwarder() {
-        return forwarderToLeader().or(() -> find(location -> true));
+        return forwarderToLeader().or(() -> find(_ -> true));
     }
 
     /** A replica without a leader may be left from an earlier history, so a new client first looks for a leader. */
@@ -166,7 +166,7 @@ final class Routes {
         refusals.connected(from);
         if (reply.hasLocation()) {
             // Throws if the name is invalid, before anything has changed.
-            var unused = PeerId.of(reply.getLocation().getSelf());
+            var _ = PeerId.of(reply.getLocation().getSelf());
             watch.answered(from);
         }
         // Without the id of the group, only the name shows that another process has taken the address of a member.

@@ -207,7 +207,7 @@ public interface EngineFactory<M> {
                 LogView log,
                 RandomGenerator random,
                 long nowNanos) {
-            this(self, member -> true, initial, snapshot, hardState, log, random, nowNanos);
+            this(self, _ -> true, initial, snapshot, hardState, log, random, nowNanos);
         }
 
         /** Returns whether this replica is a member, and not only an earlier one with the same name. */

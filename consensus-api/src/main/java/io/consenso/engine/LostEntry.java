@@ -66,7 +66,7 @@ public record LostEntry(
     public OptionalLong epochAt(long at) {
         try {
             return log.epochAt(at);
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return OptionalLong.empty();
         }
     }

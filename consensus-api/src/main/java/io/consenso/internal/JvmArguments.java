@@ -19,7 +19,7 @@ public final class JvmArguments {
                     .getMethod("getInputArguments")
                     .invoke(runtime);
             return arguments instanceof List<?> list ? Optional.of(list) : Optional.empty();
-        } catch (ReflectiveOperationException | LinkageError e) {
+        } catch (ReflectiveOperationException | LinkageError _) {
             return Optional.empty();
         }
     }

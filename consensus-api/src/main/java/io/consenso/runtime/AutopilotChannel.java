@@ -43,7 +43,7 @@ public final class AutopilotChannel {
     static void yieldTo(String group, Transport transport) {
         if (group.startsWith(USUAL)) {
             synchronized (AutopilotChannel.class) {
-                if (TAKEN.computeIfAbsent(transport, first -> new HashSet<>()).add(group)) {
+                if (TAKEN.computeIfAbsent(transport, _ -> new HashSet<>()).add(group)) {
                     transport.unsubscribe(group);
                 }
             }

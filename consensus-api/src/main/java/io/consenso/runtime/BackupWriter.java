@@ -51,7 +51,7 @@ public final class BackupWriter {
 
     /** Returns the header of the backup, or empty if the chunks do not have the checksum of the snapshot. */
     public Optional<Backup> finish(Backup snapshot) {
-        return written.filter(header -> (int) received.getValue() == snapshot.checksum());
+        return written.filter(_ -> (int) received.getValue() == snapshot.checksum());
     }
 
     /** The checksum precedes the content. A CRC is linear, so it follows from that of the snapshot and from the change. */

@@ -124,7 +124,7 @@ public final class Node implements AutoCloseable {
     private static List<String> storedGroups(Storage storage) {
         try {
             return storage.groups();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // Only partitions need a storage that can list its groups, and their start reports the failure.
             return List.of();
         }

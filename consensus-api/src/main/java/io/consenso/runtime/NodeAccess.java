@@ -72,7 +72,7 @@ public final class NodeAccess {
     public boolean hasData(String group) {
         try {
             return resources.storage().log(group).hardState().isPresent();
-        } catch (UncheckedIOException damaged) {
+        } catch (UncheckedIOException _) {
             return true;
         }
     }
@@ -109,7 +109,7 @@ public final class NodeAccess {
     public static boolean isRecord(Bytes hardState) {
         try {
             return UnknownFieldSet.parseFrom(hardState.toArray()).hasField(RECORD_FIELD);
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return false;
         }
     }

@@ -440,7 +440,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     public static void closeAll(Collection<Replica> replicas) {
         Map<Host, Map<RunningReplica, Runnable>> byHost = new LinkedHashMap<>();
         for (Replica replica : replicas) {
-            byHost.computeIfAbsent(replica.node.host(), host -> new LinkedHashMap<>())
+            byHost.computeIfAbsent(replica.node.host(), _ -> new LinkedHashMap<>())
                     .put(replica.running, () -> replica.node.release(replica.group));
         }
         byHost.forEach(RunningReplica::closeAll);

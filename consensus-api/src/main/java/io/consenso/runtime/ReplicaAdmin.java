@@ -62,19 +62,19 @@ public final class ReplicaAdmin implements GroupAdmin {
 
     @Override
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
-        return call(ClientFrame.newRequest().setTransferTo(to.value()), reply -> to);
+        return call(ClientFrame.newRequest().setTransferTo(to.value()), _ -> to);
     }
 
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
-        return call(ClientFrame.newRequest().setRemoveConsumer(name), reply -> null);
+        return call(ClientFrame.newRequest().setRemoveConsumer(name), _ -> null);
     }
 
     @Override
     public CompletableFuture<Void> skipEvent(String consumer, EventPosition event) {
         Surroundings.requireStack();
         SkipEvent.Builder skip = SkipEvent.newBuilder().setConsumer(consumer).setNext(Place.encode(event));
-        return call(ClientFrame.newRequest().setSkipEvent(skip), reply -> null);
+        return call(ClientFrame.newRequest().setSkipEvent(skip), _ -> null);
     }
 
     @Override

@@ -121,7 +121,7 @@ public final class StoredGroup {
         } else if (!state.hasGroup()) {
             return !state.getRestored() && snapshot.isEmpty() && log.lastIndex() == 0;
         }
-        long historyId = histories().stream().reduce(0L, (earlier, later) -> later);
+        long historyId = histories().stream().reduce(0L, (_, later) -> later);
         if (!changed.confirms(new GroupIdentity(state.getGroupId(), historyId))) {
             return false;
         }
@@ -158,7 +158,7 @@ public final class StoredGroup {
             for (Entry entry : entries) {
                 action.accept(new Content(entry, values(entry)));
             }
-            entries = log.entries(entries.get(entries.size() - 1).index() + 1, log.lastIndex() + 1, READ_BYTES);
+            entries = log.entries(entries.getLast().index() + 1, log.lastIndex() + 1, READ_BYTES);
         }
     }
 
@@ -190,7 +190,7 @@ public final class StoredGroup {
                 throw new IOException(
                         "no snapshot contains the entries up to " + log.floor().index());
             }
-            forEach(0, content -> {});
+            forEach(0, _ -> {});
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -32,7 +32,7 @@ public final class StoredMembers {
         try {
             RuntimeState state = RuntimeState.parseFrom(hardState.toArray());
             return state.hasGroup() ? Optional.of(GroupSetup.foundersOf(state.getGroup())) : Optional.empty();
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return Optional.empty();
         }
     }

@@ -138,7 +138,7 @@ public final class SurvivingReplica {
     private record Stored(
             StoredState state, EngineFactory.Boot boot, Log log, long committedIndex, List<Membership> memberships) {
         Membership members() {
-            return memberships.get(0);
+            return memberships.getFirst();
         }
     }
 
@@ -393,7 +393,7 @@ public final class SurvivingReplica {
                     .toList());
             continuation.addEndedHistories(stored.state().group().orElseThrow().getContinuationsList().stream()
                     .map(Continuation::getStorageId)
-                    .reduce(0L, (earlier, later) -> later));
+                    .reduce(0L, (_, later) -> later));
         }
         // A build that writes an older format may be unable to read the new members.
         stored.state().raise(Format.FLOOR);

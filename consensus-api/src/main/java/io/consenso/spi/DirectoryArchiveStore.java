@@ -125,7 +125,7 @@ final class DirectoryArchiveStore implements ArchiveStore {
     public Optional<Bytes> get(String key) throws IOException {
         try {
             return Optional.of(Bytes.wrap(Files.readAllBytes(file(key))));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             requireVolume();
             return Optional.empty();
         }
@@ -168,7 +168,7 @@ final class DirectoryArchiveStore implements ArchiveStore {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .filter(DirectoryArchiveStore::isName)
                     .toList();
-        } catch (NoSuchFileException | NotDirectoryException e) {
+        } catch (NoSuchFileException | NotDirectoryException _) {
             return List.of();
         } catch (UncheckedIOException e) {
             throw new IOException("cannot list " + directory, e);

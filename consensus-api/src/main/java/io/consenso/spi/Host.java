@@ -70,9 +70,9 @@ public interface Host {
     default void await(CompletableFuture<?> future, long nanosMax) {
         try {
             future.get(nanosMax, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | CancellationException | TimeoutException e) {
+        } catch (ExecutionException | CancellationException | TimeoutException _) {
             // The caller checks the result.
         }
     }

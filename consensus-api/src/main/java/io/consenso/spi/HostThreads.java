@@ -66,7 +66,7 @@ final class HostThreads {
         try {
             handOver.run();
         } catch (Error e) {
-            var unused = after(RETRY_NANOS, handOver);
+            var _ = after(RETRY_NANOS, handOver);
             LOG.warn("cannot start a thread for a lane; retrying", e);
         }
     }
@@ -88,7 +88,7 @@ final class HostThreads {
             while (thread.isAlive() && until - System.nanoTime() > 0) {
                 try {
                     TimeUnit.NANOSECONDS.timedJoin(thread, until - System.nanoTime());
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     isInterrupted = true;
                 }
             }

@@ -52,7 +52,7 @@ final class LanePool implements Executor {
     private void wakeIfNeeded() {
         try {
             retrying.execute(waking);
-        } catch (Error e) {
+        } catch (Error _) {
             // There is no memory for a retry. The next task that is submitted or ends does it.
         }
     }

@@ -51,7 +51,7 @@ final class PlatformCall<T, E extends Exception> {
             try {
                 ended.await();
                 break;
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 isInterrupted = true;
                 thread.interrupt();
             }

@@ -55,7 +55,7 @@ public final class ProtobufVersion {
                             .map(main -> main.getValue("Bundle-Version"));
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The message has no version then.
         }
         return Optional.empty();
@@ -68,7 +68,7 @@ public final class ProtobufVersion {
             return Optional.of(version.getField("MAJOR").getInt(null) + "."
                     + version.getField("MINOR").getInt(null) + "."
                     + version.getField("PATCH").getInt(null));
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return Optional.empty();
         }
     }

@@ -44,7 +44,7 @@ final class Relay implements Executor {
             if (worker.compareAndSet(null, thread)) {
                 thread.start();
             }
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // The process cannot create a thread, and no task may be lost.
             worker.compareAndSet(thread, null);
             runAll();

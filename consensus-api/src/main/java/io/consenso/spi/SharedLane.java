@@ -252,7 +252,7 @@ final class SharedLane implements Host.Lane {
             }
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, Math.min(nanosMax - waited, EXIT_CHECK_NANOS));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 isInterrupted = true;
             }
         }
@@ -273,7 +273,7 @@ final class SharedLane implements Host.Lane {
     private synchronized boolean borrow() {
         try {
             isBorrowed = !closed && Thread.currentThread() instanceof LendingThread lender && lender.lend(borrowed);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // The pool runs the task.
         }
         return isBorrowed;

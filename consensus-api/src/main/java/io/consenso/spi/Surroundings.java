@@ -34,7 +34,7 @@ public final class Surroundings {
 
     static {
         // Callers use these classes before a probe, and an overflow in a static initializer breaks a class for good.
-        var unused = List.of(
+        var _ = List.of(
                 ReadMode.LINEARIZABLE, Version.FIRST, EventPosition.FIRST, GroupPosition.ZERO, IN_CALL.isBound());
         StackProbe.CALL
                 .failure()
@@ -259,7 +259,7 @@ public final class Surroundings {
 
     /** Does the same as {@link #callOnPlatformThread} for code without a result. */
     public static <E extends Exception> void runOnPlatformThread(Host host, Action<E> code) throws E {
-        var unused = callOnPlatformThread(host, () -> {
+        var _ = callOnPlatformThread(host, () -> {
             code.run();
             return true;
         });

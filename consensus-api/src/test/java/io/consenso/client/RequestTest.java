@@ -15,7 +15,7 @@ final class RequestTest {
             @Override
             void begin(long nowNanos) {}
         };
-        request.setOutcome("reply", null, released -> {
+        request.setOutcome("reply", null, _ -> {
             throw new StackOverflowError();
         });
         assertThatCode(request::run).doesNotThrowAnyException();

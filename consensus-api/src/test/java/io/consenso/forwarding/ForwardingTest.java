@@ -81,8 +81,7 @@ class ForwardingTest {
     void aViewForwardsEveryMethod() throws Exception {
         assertForwards(
                 StateView.class,
-                view -> new ForwardingState(machineWith(ViewableState.class, index -> view)) {}.feature(
-                                ViewableState.class)
+                view -> new ForwardingState(machineWith(ViewableState.class, _ -> view)) {}.feature(ViewableState.class)
                         .orElseThrow()
                         .view(1));
     }
@@ -247,7 +246,7 @@ class ForwardingTest {
 
             @Override
             public Snapshot snapshot() {
-                return out -> {};
+                return _ -> {};
             }
 
             @Override
@@ -295,7 +294,7 @@ class ForwardingTest {
                     Stream.of(method.getParameterTypes()).map(SAMPLES::get).toArray();
             Object result = SAMPLES.get(method.getReturnType());
             List<Object> seen = new ArrayList<>();
-            T wrapper = wrap.apply(proxy(type, (self, called, given) -> {
+            T wrapper = wrap.apply(proxy(type, (_, called, given) -> {
                 seen.add(called.getName());
                 seen.add(given == null ? new Object[0] : given);
                 return result;
@@ -307,16 +306,14 @@ class ForwardingTest {
     }
 
     private <T> T recorder(Class<T> type) {
-        return proxy(type, (self, called, given) -> {
+        return proxy(type, (_, called, _) -> {
             calls.add(called.getName());
             return SAMPLES.get(called.getReturnType());
         });
     }
 
     private static <T> StateMachine machineWith(Class<T> type, T feature) {
-        return proxy(
-                StateMachine.class,
-                (self, called, given) -> given[0] == type ? Optional.of(feature) : Optional.empty());
+        return proxy(StateMachine.class, (_, _, given) -> given[0] == type ? Optional.of(feature) : Optional.empty());
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -36,7 +36,7 @@ class StackProbeTest {
         try {
             descend();
             return 0;
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             return depth;
         }
     }

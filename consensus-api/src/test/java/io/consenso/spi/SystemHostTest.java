@@ -301,7 +301,7 @@ final class SystemHostTest {
             threads.add(thread);
             return thread;
         });
-        Host.Lane unused = kind.create(host);
+        Host.Lane _ = kind.create(host);
 
         for (int round = 0; round < 3; round++) {
             threads.clear();
@@ -386,7 +386,7 @@ final class SystemHostTest {
     private static boolean awaitQuietly(CountDownLatch latch) {
         try {
             return latch.await(60, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -159,7 +159,7 @@ public final class ProcessRunner<M, P extends Process<M>> implements AutoCloseab
             }
             try {
                 return Optional.of(codec.decode(frame));
-            } catch (MalformedFrameException e) {
+            } catch (MalformedFrameException _) {
                 return Optional.empty();
             }
         }

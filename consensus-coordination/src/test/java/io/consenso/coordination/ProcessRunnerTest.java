@@ -94,7 +94,7 @@ class ProcessRunnerTest {
     @Test
     void messagesGoAroundAndAreCounted() {
         group.start();
-        running(1).runner().call((relay, now) -> relay.begin(4));
+        running(1).runner().call((relay, _) -> relay.begin(4));
         simulation.run(Duration.ofSeconds(1));
         assertThat(running(1).relay().received).containsExactly(2L);
         assertThat(running(2).relay().received).containsExactly(4L, 1L);
@@ -108,7 +108,7 @@ class ProcessRunnerTest {
         simulation.run(Duration.ofSeconds(1));
         List<Long> ticks = running(1).relay().ticks;
         assertThat(ticks).hasSize(3);
-        assertThat(ticks.get(2) - ticks.get(0)).isBetween(2_000_000L, 3_000_000L);
+        assertThat(ticks.get(2) - ticks.getFirst()).isBetween(2_000_000L, 3_000_000L);
     }
 
     @Test
@@ -125,12 +125,12 @@ class ProcessRunnerTest {
     @Test
     void aProcessThatThrowsEndsWithTheReason() {
         group.start();
-        running(1).runner().call((relay, now) -> relay.begin(-1));
-        running(1).runner().call((relay, now) -> relay.begin(5));
+        running(1).runner().call((relay, _) -> relay.begin(-1));
+        running(1).runner().call((relay, _) -> relay.begin(5));
         simulation.run(Duration.ofSeconds(1));
         assertThat(running(2).ends()).singleElement().isInstanceOf(IllegalStateException.class);
         assertThat(running(2).relay().received).isEmpty();
-        running(2).runner().call((relay, now) -> relay.begin(7));
+        running(2).runner().call((relay, _) -> relay.begin(7));
         simulation.run(Duration.ofSeconds(1));
         assertThat(running(3).relay().received).isEmpty();
     }
@@ -140,7 +140,7 @@ class ProcessRunnerTest {
         group.start();
         group.node(group.peer(2)).run(() -> running(2).runner().close());
         group.node(group.peer(2)).run(() -> running(2).runner().close());
-        running(1).runner().call((relay, now) -> relay.begin(5));
+        running(1).runner().call((relay, _) -> relay.begin(5));
         simulation.run(Duration.ofSeconds(1));
         assertThat(running(2).ends()).hasSize(1);
         assertThat(running(2).relay().received).isEmpty();

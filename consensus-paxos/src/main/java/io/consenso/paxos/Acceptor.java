@@ -111,9 +111,7 @@ final class Acceptor {
         do {
             List<Entry> records = state.records()
                     .entries(cursor, Long.MAX_VALUE, state.options().entriesBytesMax());
-            long end = records.isEmpty()
-                    ? Long.MAX_VALUE
-                    : records.get(records.size() - 1).index();
+            long end = records.isEmpty() ? Long.MAX_VALUE : records.getLast().index();
             isLast = records.isEmpty() || end >= state.records().last();
             long last = isLast ? Long.MAX_VALUE : end;
             state.sendAfterPersist(

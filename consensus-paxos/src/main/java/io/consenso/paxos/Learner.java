@@ -188,7 +188,7 @@ final class Learner {
     }
 
     private Known known(PeerId peer) {
-        return chosenAt.computeIfAbsent(peer, added -> new Known());
+        return chosenAt.computeIfAbsent(peer, _ -> new Known());
     }
 
     /** Handles the loss of a peer's storage. The peer no longer knows any value and no longer has a snapshot. */
@@ -525,7 +525,7 @@ final class Learner {
             sameLeft = List.of();
         }
         if (!sent.isEmpty()) {
-            answers.sent(to, sent.get(sent.size() - 1).index(), Entry.sizeOf(sent));
+            answers.sent(to, sent.getLast().index(), Entry.sizeOf(sent));
         }
     }
 

@@ -98,7 +98,7 @@ final class Proposer {
                 && state.chosen() >= request.watermark()
                 && state.records().last() == request.last()) {
             Optional<Long> predecessor = Optional.of(request.ballot())
-                    .filter(ballot -> state.options().leaseReads().isPresent());
+                    .filter(_ -> state.options().leaseReads().isPresent());
             become(new Preparing(state, learner, predecessor));
         }
     }

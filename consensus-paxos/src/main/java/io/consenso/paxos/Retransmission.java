@@ -117,7 +117,7 @@ final class Retransmission {
             peer.probe = 0;
             peer.passedUntil = Long.MIN_VALUE;
             peer.repeatedAt = state.now();
-            peer.repeatedTo = entries.get(entries.size() - 1).index();
+            peer.repeatedTo = entries.getLast().index();
             peer.repeatAfterNanos = Math.min(peer.repeatAfterNanos * 2, state.electionTimeoutNanos());
         }
     }

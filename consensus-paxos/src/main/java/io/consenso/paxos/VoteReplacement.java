@@ -81,8 +81,8 @@ final class VoteReplacement {
             List<Entry> value = readable(slot);
             if (value.isEmpty()) {
                 return Optional.empty();
-            } else if (value.get(0).kind() == Entry.Kind.MEMBERSHIP) {
-                members = MembershipCodec.after(members, value.get(0).payload());
+            } else if (value.getFirst().kind() == Entry.Kind.MEMBERSHIP) {
+                members = MembershipCodec.after(members, value.getFirst().payload());
             }
         }
         return Optional.of(members);
@@ -91,7 +91,7 @@ final class VoteReplacement {
     private List<Entry> readable(long slot) {
         try {
             return lost.log().entries(slot, slot + 1, 1);
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return List.of();
         }
     }
@@ -112,7 +112,7 @@ final class VoteReplacement {
 
     /** Returns the reports of the other voters if they meet every write quorum of the slot; otherwise none. */
     private List<Report> deciding(Membership members) {
-        Configurations configurations = new Configurations(lost.self(), any -> false, options, members);
+        Configurations configurations = new Configurations(lost.self(), _ -> false, options, members);
         Quorums quorums = configurations.at(lost.index());
         List<Report> voters = lost.ofAllVoters(awaited(configurations));
         // If the other voters can elect a leader, wait for that election. Until then, a removed leader could still

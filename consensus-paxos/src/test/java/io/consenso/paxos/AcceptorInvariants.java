@@ -45,7 +45,7 @@ record AcceptorInvariants(Violations violations, SlotLedger ledger) {
     private static OptionalLong ballotAt(LogView log, long slot, long otherwise) {
         try {
             return log.epochAt(slot);
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return OptionalLong.of(otherwise);
         }
     }

@@ -152,7 +152,7 @@ class CatchUpScenarioTest {
         for (int slot = 1; slot <= 8; slot++) {
             List<Message.LearnRequest> requests = sent(ready, N2, Message.LearnRequest.class);
             assertThat(requests).hasSize(1);
-            bytes.add(requests.get(0).bytesMax() / PaxosClusters.OPTIONS.entriesBytesMax());
+            bytes.add(requests.getFirst().bytesMax() / PaxosClusters.OPTIONS.entriesBytesMax());
             harness.passTime(slot < 7 ? T / 100 : T / 4).receive(N2, learnReply(500, entry(slot, OLD, "a")));
             harness.pollAndPersist();
             ready = harness.poll();

@@ -21,10 +21,7 @@ class ConfigurationsTest {
     private static final int ALPHA = 4;
 
     private final Configurations configurations = new Configurations(
-            N1,
-            membership -> true,
-            PaxosClusters.OPTIONS.toBuilder().slotsMax(ALPHA).build(),
-            THREE);
+            N1, _ -> true, PaxosClusters.OPTIONS.toBuilder().slotsMax(ALPHA).build(), THREE);
 
     private final Membership begun =
             MembershipChange.begin(THREE, THREE.without(N3).withVoter(N4, ""), 7);

@@ -91,7 +91,7 @@ class DamagedVoteTest {
                 cluster.node(witness).kill();
                 simulation.network().heal();
                 cluster.restart(witness);
-                var unused = cluster.propose(late, Bytes.ofUtf8("new"));
+                var _ = cluster.propose(late, Bytes.ofUtf8("new"));
                 simulation.run(Duration.ofSeconds(5));
                 cluster.restart(leader);
                 simulation.run(Duration.ofSeconds(10));

@@ -52,7 +52,7 @@ final class EngineHarness {
 
     PaxosOptions options = PaxosClusters.OPTIONS;
     Optional<SnapshotMeta> snapshot = Optional.empty();
-    Predicate<Membership.Member> isSelf = member -> true;
+    Predicate<Membership.Member> isSelf = _ -> true;
 
     /** Negative, because a monotonic clock may be. */
     long now = -1_000_000_000_000L;
@@ -147,13 +147,15 @@ final class EngineHarness {
      */
     Ready<Message> prepare() {
         passTime(2 * T);
-        Message.Poll poll = sent(poll(), others().get(0), Message.Poll.class).get(0);
+        Message.Poll poll =
+                sent(poll(), others().getFirst(), Message.Poll.class).getFirst();
         for (PeerId voter : others()) {
             receive(voter, new Message.PollReply(poll.ballot(), poll.attempt(), true, 0));
         }
         Ready<Message> asking = pollAndPersist();
-        preparedFrom =
-                sent(asking, others().get(0), Message.Prepare.class).get(0).from();
+        preparedFrom = sent(asking, others().getFirst(), Message.Prepare.class)
+                .getFirst()
+                .from();
         return asking;
     }
 

@@ -67,7 +67,7 @@ class FlexibleQuorumTest {
         cluster.deliver(cluster.n(1), cluster.n(2), Message.Accept.class);
         cluster.deliver(cluster.n(2), cluster.n(1), Message.Accepted.class);
         assertThat(cluster.n(1).appliedPayloads()).containsExactly("a");
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.n(1).crash(0);
         cluster.elect(cluster.n(5));
         cluster.run(T);

@@ -140,10 +140,10 @@ class LeaderAuthorityTest {
         harness.receive(N2, accepted(harness.ballot(), 2)).pollAndPersist();
         harness.promised(N4, 0).engine().read(1);
         Message.Heartbeat early =
-                sent(harness.pollAndPersist(), N4, Message.Heartbeat.class).get(0);
+                sent(harness.pollAndPersist(), N4, Message.Heartbeat.class).getFirst();
         harness.receive(N2, accepted(harness.ballot(), 3, 4));
         Message.Heartbeat late =
-                sent(harness.pollAndPersist(), N4, Message.Heartbeat.class).get(0);
+                sent(harness.pollAndPersist(), N4, Message.Heartbeat.class).getFirst();
         harness.receive(N4, new Message.HeartbeatReply(harness.ballot(), early.round(), 0, 0));
         assertThat(harness.poll().progress().reads()).isEmpty();
         harness.receive(N4, new Message.HeartbeatReply(harness.ballot(), late.round(), 0, 0));
@@ -156,7 +156,8 @@ class LeaderAuthorityTest {
         harness.options = harness.options.toBuilder().quorumReads(true).build();
         harness.isSelf = member -> !member.equals(THREE.member(N1));
         harness.start().engine().read(1);
-        long probe = sent(harness.poll(), N2, Message.ReadProbe.class).get(0).probe();
+        long probe =
+                sent(harness.poll(), N2, Message.ReadProbe.class).getFirst().probe();
         for (PeerId voter : List.of(N2, N3)) {
             assertThat(harness.poll().progress().reads()).isEmpty();
             harness.receive(voter, new Message.ReadProbeReply(probe, 0, 0));

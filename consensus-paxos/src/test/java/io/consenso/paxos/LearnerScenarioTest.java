@@ -81,7 +81,7 @@ class LearnerScenarioTest {
         EngineHarness asking = new EngineHarness()
                 .having(OLD, entry(1, OLD, "a"), entry(2, OLD, "b"), entry(3, OLD, "lost"))
                 .start();
-        asking.receive(N2, sent(reply, N3, Message.LearnReply.class).get(0));
+        asking.receive(N2, sent(reply, N3, Message.LearnReply.class).getFirst());
         assertThat(asking.chosen()).isEqualTo(3);
         assertThat(asking.log.all()).containsExactly(entry(1, OLD, "a"), entry(2, OLD, "b"), entry(3, NEW, "c"));
     }

@@ -43,7 +43,7 @@ class LeaseScenarioTest extends LeaseContract<Message> {
         harness.options = OPTIONS;
         harness.lead().pollAndPersist();
         long round = EngineHarness.sent(harness.passTime(T / 10).poll(), N2, Message.Heartbeat.class)
-                .get(0)
+                .getFirst()
                 .round();
         harness.passTime(T / 2).receive(N2, new Message.HeartbeatReply(harness.ballot(), round, 0, 0));
         harness.passTime(T * 4 / 10 - 1).engine().readByLease(1);

@@ -29,7 +29,7 @@ class MemberNumberTest {
         EngineReplica<Message> leader = cluster.newestLeader().orElseThrow();
         long before = leader.progress().membership().index();
         leader.changeMembership(change);
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         assertThat(leader.progress().membership().index()).isGreaterThan(before);
     }
 

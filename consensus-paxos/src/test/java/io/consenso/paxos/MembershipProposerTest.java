@@ -62,7 +62,7 @@ class MembershipProposerTest {
         assertThat(harness.chosen()).isEqualTo(4);
         ready = harness.passTime(T / 10).poll();
         assertThat(proposed(ready, N4)).isEmpty();
-        Message.Prepare prepare = sent(ready, N4, Message.Prepare.class).get(0);
+        Message.Prepare prepare = sent(ready, N4, Message.Prepare.class).getFirst();
         assertThat(prepare.ballot()).isEqualTo(harness.ballot());
 
         harness.receive(
@@ -88,7 +88,7 @@ class MembershipProposerTest {
         harness.receive(N4, new Message.Accepted(harness.ballot(), 5, List.of(new Message.Slots(6, 6))));
         ready = harness.pollAndPersist();
         assertThat(proposed(ready, N4)).extracting(Entry::kind).containsExactly(Entry.Kind.MEMBERSHIP);
-        assertThat(MembershipCodec.decode(proposed(ready, N4).get(0).payload()))
+        assertThat(MembershipCodec.decode(proposed(ready, N4).getFirst().payload()))
                 .isEqualTo(MembershipChange.complete(decided, 7));
     }
 

@@ -96,7 +96,7 @@ class MembershipScenarioTest {
                 cluster.advance(T / 50);
                 cluster.tickDue();
             } else {
-                cluster.deliver(cluster.network().get(0));
+                cluster.deliver(cluster.network().getFirst());
             }
         }
         throw new AssertionError("never: " + cluster);
@@ -172,7 +172,7 @@ class MembershipScenarioTest {
         EngineReplica<Message> first = runTo(cluster, stage, alpha);
         Membership before = first.progress().membership();
         cluster.replicas().forEach(replica -> replica.crash(0));
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.start();
         assertThat(first.progress().membership().index()).isLessThanOrEqualTo(before.index());
         assertChanged(cluster, 3, 4, 5);
@@ -267,7 +267,7 @@ class MembershipScenarioTest {
         Membership founded = cluster.membership();
         request(cluster, 1, 2);
         assertChanged(cluster, 1, 2);
-        cluster.n(1).changeMembership(current -> founded.without(id(2)));
+        cluster.n(1).changeMembership(_ -> founded.without(id(2)));
         cluster.run(T);
         assertThat(List.copyOf(cluster.n(1).progress().membership().voters())).isEqualTo(ids(1, 2));
     }
@@ -319,7 +319,7 @@ class MembershipScenarioTest {
             cluster.advance(T / 20);
             cluster.tickDue();
             while (!cluster.network().isEmpty()) {
-                Envelope<Message> next = cluster.network().get(0);
+                Envelope<Message> next = cluster.network().getFirst();
                 if (next.to().equals(id(3)) && next.message() instanceof Message.Prepare) {
                     cluster.take(next);
                     isAsked = true;

@@ -164,7 +164,7 @@ class PartitionScenarioTest {
     void p24_earlierProposalsAreChosenUnderTheHigherBallot() {
         EngineCluster<Message> cluster = PaxosClusters.ledByFirst(3);
         inflate(cluster.n(3), 50);
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.n(1).propose("a");
         cluster.drop(envelope -> envelope.to().equals(EngineHarness.N2));
         cluster.run(3 * T);
@@ -200,11 +200,11 @@ class PartitionScenarioTest {
         cluster.settle();
         cluster.run(10 * T);
         assertThat(cluster.leaders()).hasSize(1);
-        long ballot = cluster.leaders().get(0).epoch();
+        long ballot = cluster.leaders().getFirst().epoch();
         assertThat(Ballot.round(ballot)).isLessThan(10);
         cluster.run(10 * T);
         assertThat(cluster.leaders()).hasSize(1);
-        assertThat(cluster.leaders().get(0).epoch()).isEqualTo(ballot);
+        assertThat(cluster.leaders().getFirst().epoch()).isEqualTo(ballot);
     }
 
     private static void deliverAll(EngineCluster<Message> cluster, Class<? extends Message> kind) {
@@ -231,7 +231,7 @@ class PartitionScenarioTest {
         EngineCluster<Message> cluster = PaxosClusters.ledByFirst(5);
         cluster.n(1).propose("lost");
         cluster.deliver(cluster.n(1), cluster.n(2), Message.Accept.class);
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.isolate(List.of(cluster.n(1), cluster.n(2)));
         cluster.elect(cluster.n(3));
         cluster.n(3).propose("won");

@@ -125,7 +125,7 @@ final class PaxosInvariants implements EngineObserver<Message> {
     private void found(PeerId self, LogView log) {
         try {
             log.entries(log.firstIndex(), Long.MAX_VALUE, Long.MAX_VALUE).forEach(entry -> ledger.writes(self, entry));
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             // The record is damaged. Another replica may still have it.
             return;
         }

@@ -388,7 +388,7 @@ class PaxosInvariantsTest {
 
     @Test
     void aLeaderWithOneOfTwoNeededPromises() {
-        group.invariants.quorums(voters -> 3, voters -> 1);
+        group.invariants.quorums(_ -> 3, _ -> 1);
         group.prepares(N1, B1, 1, N2, N3);
         group.invariants.received(N1, N2, promise(B1, 0, 1, Long.MAX_VALUE));
         group.invariants.received(N1, N2, promise(B1, 0, 1, Long.MAX_VALUE));
@@ -409,7 +409,7 @@ class PaxosInvariantsTest {
 
     @Test
     void aLeaderWhoseOwnPromiseIsNotDurable() {
-        group.invariants.quorums(voters -> 1, voters -> 3);
+        group.invariants.quorums(_ -> 1, _ -> 3);
         assertFound("durability", group.turn(N1).promises(B1).leads());
     }
 
@@ -632,7 +632,7 @@ class PaxosInvariantsTest {
 
     @Test
     void quorumSizesCanBeSet() {
-        group.invariants.quorums(voters -> 3, voters -> 1);
+        group.invariants.quorums(_ -> 3, _ -> 1);
         group.elects(N1, B1, N2, N3);
         group.turn(N1).writes(entry(1, B1, "a")).done();
         group.turn(N1).chosen(1).done();

@@ -234,7 +234,7 @@ public final class PaxosQuorums implements EngineObserver<Message> {
         } else if (message instanceof Message.Accept accept && accept.ballot() == reader.leads) {
             accept.entries().forEach(entry -> reader.slotsSent.putIfAbsent(entry.index(), ++event));
         } else if (message instanceof Message.ReadProbe probe) {
-            reader.probes.computeIfAbsent(probe.probe(), asked -> new Probe(self, ++event));
+            reader.probes.computeIfAbsent(probe.probe(), _ -> new Probe(self, ++event));
         }
     }
 
@@ -293,8 +293,7 @@ public final class PaxosQuorums implements EngineObserver<Message> {
     @Override
     public void leaves(PeerId from, PeerId to, Message message) {
         if (message instanceof Message.Promise promise && promise.last() == Long.MAX_VALUE) {
-            promises.computeIfAbsent(promise.ballot(), ballot -> new TreeSet<>())
-                    .add(from);
+            promises.computeIfAbsent(promise.ballot(), _ -> new TreeSet<>()).add(from);
         }
     }
 

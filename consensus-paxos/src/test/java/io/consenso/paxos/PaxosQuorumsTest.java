@@ -69,7 +69,7 @@ class PaxosQuorumsTest {
 
     @Test
     void aLeaderWithFewerThanItsQuorumsTake() {
-        quorums.quorums(voters -> 3, voters -> 1);
+        quorums.quorums(_ -> 3, _ -> 1);
         assertFound("election", () -> group.elects(N1, B1, N2));
     }
 

@@ -68,9 +68,9 @@ class PaxosRareScenarioTest {
                         new SplittableRandom(seed),
                         0));
         engine.tick(2 * T);
-        Message.Poll poll = sent(engine.poll(), N2, Message.Poll.class).get(0);
+        Message.Poll poll = sent(engine.poll(), N2, Message.Poll.class).getFirst();
         engine.receive(N2, new Message.PollReply(poll.ballot(), poll.attempt(), true, 0));
-        return sent(engine.poll(), N2, Message.Prepare.class).get(0).ballot();
+        return sent(engine.poll(), N2, Message.Prepare.class).getFirst().ballot();
     }
 
     /** Without the lost promise, the leader no longer has a quorum. */
@@ -134,7 +134,7 @@ class PaxosRareScenarioTest {
         cluster.deliver(asking, cluster.n(2), Message.ReadProbe.class);
         Envelope<Message> late =
                 cluster.find(cluster.n(2), asking, Message.ReadProbeReply.class).orElseThrow();
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         asking.crash(0);
         cluster.n(1).propose("new");
         cluster.settle();
@@ -154,7 +154,7 @@ class PaxosRareScenarioTest {
         cluster.deliver(cluster.n(2), cluster.n(1), Message.HeartbeatReply.class);
         Envelope<Message> late =
                 cluster.find(cluster.n(1), asking, Message.ReadIndexReply.class).orElseThrow();
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         asking.crash(0);
         asking.start();
         cluster.run(T / 5);

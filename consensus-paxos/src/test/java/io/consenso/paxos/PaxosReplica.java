@@ -146,7 +146,7 @@ final class PaxosReplica {
 
     /** Records that a peer asks for a promise from a slot on. */
     void isAsked(PeerId by, Message.Prepare prepare) {
-        pieces.computeIfAbsent(new Asked(by, prepare.ballot()), asked -> new HashSet<>())
+        pieces.computeIfAbsent(new Asked(by, prepare.ballot()), _ -> new HashSet<>())
                 .add(prepare.from());
     }
 

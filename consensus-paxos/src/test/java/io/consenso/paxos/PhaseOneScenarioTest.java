@@ -347,7 +347,7 @@ class PhaseOneScenarioTest {
         cluster.deliver(cluster.n(1), cluster.n(2), Message.Accept.class);
         cluster.deliver(cluster.n(2), cluster.n(1), Message.Accepted.class);
         assertThat(cluster.n(1).appliedPayloads()).containsExactly("a");
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.n(1).crash(0);
         cluster.n(2).crash(0);
         cluster.n(2).start();

@@ -364,7 +364,7 @@ class PhaseTwoScenarioTest {
                 .pollAndPersist();
         Ready<Message> ready =
                 acceptor.receive(N2, accept(ballot, 1, entry(2, ballot, "b"))).pollAndPersist();
-        assertThat(sent(ready, N2, Message.Accepted.class).get(0).chosen()).isEqualTo(1);
+        assertThat(sent(ready, N2, Message.Accepted.class).getFirst().chosen()).isEqualTo(1);
         assertThat(ready.sendNow()).isEmpty();
         assertThat(acceptor.start().poll().progress().commitIndex()).isEqualTo(1);
     }

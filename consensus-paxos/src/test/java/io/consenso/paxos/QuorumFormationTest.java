@@ -30,8 +30,8 @@ class QuorumFormationTest {
                 SimulatedCluster.of(simulation, Paxos.engine(), 5, JournalMachine::new);
         cluster.start();
         cluster.awaitLeader(Duration.ofSeconds(20));
-        cluster.engine(peer -> Paxos.engine(PaxosOptions.builder().quorums(4, 2).build()));
-        PeerId first = cluster.peers().get(0);
+        cluster.engine(_ -> Paxos.engine(PaxosOptions.builder().quorums(4, 2).build()));
+        PeerId first = cluster.peers().getFirst();
         cluster.crash(first);
         cluster.restart(first);
         simulation.run(Duration.ofMillis(1));
@@ -47,17 +47,17 @@ class QuorumFormationTest {
             SimulatedCluster<JournalMachine> cluster =
                     SimulatedCluster.of(simulation, Paxos.engine(), 4, JournalMachine::new);
             PeerId added = cluster.peers().get(3);
-            cluster.voters(peer -> cluster.peers().subList(0, 3))
+            cluster.voters(_ -> cluster.peers().subList(0, 3))
                     .joining(List.of(added))
                     .start();
             PeerId leader = cluster.awaitLeader(SOON);
-            PeerId removed = cluster.peers().get(leader.equals(cluster.peers().get(0)) ? 1 : 0);
+            PeerId removed = cluster.peers().get(leader.equals(cluster.peers().getFirst()) ? 1 : 0);
             cluster.await(
                     cluster.changeMembership(
                             leader, members -> members.withVoter(added, "").without(removed)),
                     SOON);
             cluster.engine(
-                    peer -> Paxos.engine(PaxosOptions.builder().quorums(3, 1).build()));
+                    _ -> Paxos.engine(PaxosOptions.builder().quorums(3, 1).build()));
 
             cluster.crash(added);
             cluster.restart(added);
@@ -101,7 +101,7 @@ class QuorumFormationTest {
         cluster.start();
         PeerId leader = cluster.awaitLeader(SOON);
         cluster.awaitConverged(SOON);
-        PeerId other = cluster.peers().get(leader.equals(cluster.peers().get(0)) ? 1 : 0);
+        PeerId other = cluster.peers().get(leader.equals(cluster.peers().getFirst()) ? 1 : 0);
         simulation.network().partition(List.of(leader, other));
         cluster.await(cluster.propose(leader, Bytes.ofUtf8("acknowledged")), SOON);
         cluster.crash(leader);

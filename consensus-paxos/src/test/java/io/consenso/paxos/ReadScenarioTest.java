@@ -31,7 +31,7 @@ class ReadScenarioTest {
     }
 
     private static Message.ReadProbe probe(Ready<Message> ready) {
-        return sent(ready, N2, Message.ReadProbe.class).get(0);
+        return sent(ready, N2, Message.ReadProbe.class).getFirst();
     }
 
     /**
@@ -104,7 +104,7 @@ class ReadScenarioTest {
         cluster.elect(cluster.n(1));
         cluster.n(1).propose("a");
         cluster.deliver(cluster.n(1), cluster.n(2), Message.Accept.class);
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.n(1).crash(0);
         EngineReplica<Message> reader = cluster.n(3);
         reader.read();
@@ -160,7 +160,7 @@ class ReadScenarioTest {
         harness.pollAndPersist();
         long own = harness.ballot();
         Ready<Message> asking = harness.receive(N2, accepted(own, 1)).poll();
-        Message.Heartbeat heartbeat = sent(asking, N2, Message.Heartbeat.class).get(0);
+        Message.Heartbeat heartbeat = sent(asking, N2, Message.Heartbeat.class).getFirst();
         assertThat(asking.progress().reads()).isEmpty();
         harness.receive(N2, new Message.HeartbeatReply(own, heartbeat.round(), 1, 1));
         assertThat(harness.poll().progress().reads()).containsExactly(new ReadGrant(7, 1));
@@ -193,7 +193,8 @@ class ReadScenarioTest {
         EngineHarness harness = EngineHarness.ofFive().lead();
         harness.pollAndPersist();
         harness.engine().read(1);
-        long first = sent(harness.poll(), N2, Message.Heartbeat.class).get(0).round();
+        long first =
+                sent(harness.poll(), N2, Message.Heartbeat.class).getFirst().round();
         harness.engine().read(2);
         long second = sent(harness.passTime(T / 10).poll(), N2, Message.Heartbeat.class).stream()
                 .mapToLong(Message.Heartbeat::round)

@@ -96,7 +96,7 @@ final class SlotLedger {
     }
 
     private Proposal proposal(PeerId who, Entry entry) {
-        Slot slot = slots.computeIfAbsent(entry.index(), index -> new Slot());
+        Slot slot = slots.computeIfAbsent(entry.index(), _ -> new Slot());
         Proposal known = slot.proposals.get(entry.epoch());
         if (known != null) {
             violations.check(
@@ -171,7 +171,7 @@ final class SlotLedger {
         if (entry.index() <= prunedTo) {
             return;
         }
-        Slot slot = slots.computeIfAbsent(entry.index(), index -> new Slot());
+        Slot slot = slots.computeIfAbsent(entry.index(), _ -> new Slot());
         if (slot.chosen == null) {
             slot.proposals.values().stream()
                     .filter(proposal -> isSame(proposal.entry, entry) && mayBeChosen(proposal))

@@ -136,7 +136,7 @@ class SlowAnswersTest {
         for (int i = 0; i < 300; i++) {
             List<Message.Poll> polls = sent(harness.passTime(T / 100).pollAndPersist(), N2, Message.Poll.class);
             if (!polls.isEmpty()) {
-                return polls.get(0);
+                return polls.getFirst();
             }
         }
         throw new AssertionError("no poll within three election timeouts");

@@ -86,8 +86,8 @@ public final class TestedPaxos implements TestedEngine<Message> {
             return protocol(PaxosQuorums::watching, PaxosQuorums::majority);
         }
         return protocol(
-                durable -> PaxosQuorums.watching(durable, voters -> quorums.election(), voters -> quorums.write()),
-                voters -> quorums.write());
+                durable -> PaxosQuorums.watching(durable, _ -> quorums.election(), _ -> quorums.write()),
+                _ -> quorums.write());
     }
 
     private static ProtocolInvariants<Message> protocol(

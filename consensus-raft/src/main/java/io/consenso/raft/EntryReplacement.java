@@ -98,8 +98,7 @@ final class EntryReplacement {
                 Comparator.comparingLong(EntryReplacement::lastTerm).thenComparingLong(Report::lastIndex);
         Quorum quorum = new Quorum(lost.self(), true, members);
         List<PeerId> reporting = voters.stream().map(Report::peer).toList();
-        Set<PeerId> newest =
-                Set.copyOf(quorum.voterSets().get(quorum.voterSets().size() - 1));
+        Set<PeerId> newest = Set.copyOf(quorum.voterSets().getLast());
         boolean isInEveryCommit = !Quorum.isMajority(newest, peer -> !reporting.contains(peer));
         // If the other voters can elect a leader, wait for that election. Until then, a removed leader could still
         // count an acknowledgement of the entry.

@@ -30,7 +30,7 @@ final class FrequentFrames {
     static @Nullable Frame encode(Message message) {
         return switch (message) {
             case Message.Append m ->
-                m.entries().size() == 1 ? encodeAppend(m, m.entries().get(0)) : null;
+                m.entries().size() == 1 ? encodeAppend(m, m.entries().getFirst()) : null;
             case Message.AppendAccepted m -> numbers(m.term(), Header.APPEND_ACCEPTED_FIELD_NUMBER, m.match(), 0, 0);
             case Message.CommitNotice m -> numbers(m.term(), Header.COMMIT_NOTICE_FIELD_NUMBER, m.commit(), 0, 0);
             case Message.Heartbeat m -> numbers(m.term(), Header.HEARTBEAT_FIELD_NUMBER, m.commit(), m.round(), 0);

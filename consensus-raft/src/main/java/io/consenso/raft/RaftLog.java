@@ -157,7 +157,7 @@ final class RaftLog {
         }
         long freshFirst = storedLast() + 1;
         if (from >= freshFirst && from == lastIndex) {
-            return List.of(fresh.get(fresh.size() - 1));
+            return List.of(fresh.getLast());
         }
         if (from >= freshFirst) {
             return takeWithin(bytesMax, fresh.subList((int) (from - freshFirst), fresh.size()), List.of());

@@ -223,7 +223,7 @@ class ElectionTest {
             cluster.n(1).crash(0);
             campaignEarly(cluster, 2, 3, 4, 5);
             assertThat(cluster.leaders()).singleElement().matches(leader -> leader.epoch() == term + 1);
-            winners.add(cluster.leaders().get(0).id());
+            winners.add(cluster.leaders().getFirst().id());
         }
         assertThat(winners).hasSize(4);
     }

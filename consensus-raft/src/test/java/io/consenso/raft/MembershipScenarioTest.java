@@ -47,7 +47,7 @@ class MembershipScenarioTest {
     private static void deliverUntil(EngineCluster<Message> cluster, BooleanSupplier goal) {
         while (!goal.getAsBoolean()) {
             assertThat(cluster.network()).as("never: %s", cluster).isNotEmpty();
-            cluster.deliver(cluster.network().get(0));
+            cluster.deliver(cluster.network().getFirst());
         }
     }
 
@@ -125,7 +125,7 @@ class MembershipScenarioTest {
         cluster.runUntil(() -> cluster.leaders().size() == 1 && !cluster.n(1).isLeader());
         assertThat(cluster.now() - before).isLessThan(T / 2);
         assertThat(cluster.n(1).role()).isEqualTo(Role.LEARNER);
-        EngineReplica<Message> leader = cluster.leaders().get(0);
+        EngineReplica<Message> leader = cluster.leaders().getFirst();
         leader.propose("a");
         cluster.run(T / 10);
         assertThat(membership(leader).voters()).containsExactly(N2, N3);
@@ -142,7 +142,7 @@ class MembershipScenarioTest {
                 cluster.newestLeader().filter(leader -> isComplete(leader)).isPresent());
         cluster.run(2 * T);
         assertThat(cluster.leaders()).hasSize(1);
-        assertThat(membership(cluster.leaders().get(0)).voters()).containsExactly(N1, N4, N5);
+        assertThat(membership(cluster.leaders().getFirst()).voters()).containsExactly(N1, N4, N5);
     }
 
     /**
@@ -155,7 +155,7 @@ class MembershipScenarioTest {
         cluster.add(2);
         cluster.n(1).changeMembership(now -> now.withVoter(N2, "").without(N1));
         deliverUntil(cluster, () -> membership(cluster.n(1)).change().isEmpty());
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.n(1).crash(0);
         cluster.n(1).start();
         cluster.run(8 * T);
@@ -177,7 +177,7 @@ class MembershipScenarioTest {
         cluster.n(3).wipe();
         cluster.n(3).start();
         cluster.n(1).changeMembership(now -> now.withVoter(N3, ""));
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.deliver(late);
         cluster.runUntil(() -> isComplete(cluster.n(1)) && isComplete(cluster.n(3)));
         assertThat(cluster.n(1).epoch()).isEqualTo(1);
@@ -215,7 +215,7 @@ class MembershipScenarioTest {
     @Test
     void r14_onlyACommittedRemovalIsReported() {
         Membership founders = Membership.of(List.of(N1, N2, N3));
-        Memberships memberships = new Memberships(N1, members -> true, founders);
+        Memberships memberships = new Memberships(N1, _ -> true, founders);
         memberships.appended(entry(founders, without3(founders, 4)));
         assertThat(memberships.removalOf(N3)).isEmpty();
         memberships.committedTo(4);
@@ -466,7 +466,7 @@ class MembershipScenarioTest {
                 cluster.advance(T / 50);
                 cluster.tickDue();
             } else {
-                cluster.deliver(cluster.network().get(0));
+                cluster.deliver(cluster.network().getFirst());
             }
         }
         assertThat(cluster.n(1).isLeader()).isFalse();

@@ -326,6 +326,6 @@ final class RaftInvariants implements EngineObserver<Message> {
     }
 
     private Server server(PeerId self) {
-        return servers.computeIfAbsent(self, peer -> new Server());
+        return servers.computeIfAbsent(self, _ -> new Server());
     }
 }

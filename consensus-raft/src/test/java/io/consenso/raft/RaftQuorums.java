@@ -189,8 +189,8 @@ public final class RaftQuorums implements EngineObserver<Message> {
     @Override
     public void leaves(PeerId from, PeerId to, Message message) {
         if (message instanceof Message.VoteReply reply && reply.granted()) {
-            votes.computeIfAbsent(reply.term(), term -> new TreeMap<>())
-                    .computeIfAbsent(to, candidate -> new TreeSet<>())
+            votes.computeIfAbsent(reply.term(), _ -> new TreeMap<>())
+                    .computeIfAbsent(to, _ -> new TreeSet<>())
                     .add(from);
         }
     }

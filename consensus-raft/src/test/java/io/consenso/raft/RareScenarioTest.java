@@ -97,13 +97,13 @@ final class RareScenarioTest {
         try (Simulation simulation = new Simulation(1)) {
             SimulatedCluster<JournalMachine> cluster = SimulatedCluster.of(
                             simulation, Raft.engine(), 3, JournalMachine::new)
-                    .storage((node, storage) -> new Recording(storage, writes))
+                    .storage((_, storage) -> new Recording(storage, writes))
                     .start();
             PeerId leader = cluster.awaitLeader(Duration.ofSeconds(10));
             cluster.await(cluster.propose(leader, Bytes.ofLong(0)), Duration.ofSeconds(10));
             cluster.node(leader).disk().stall(Duration.ofMillis(300));
             for (long i = 1; i <= 20; i++) {
-                var unused = cluster.propose(leader, Bytes.ofLong(i));
+                var _ = cluster.propose(leader, Bytes.ofLong(i));
                 simulation.run(Duration.ofMillis(10));
             }
             simulation.run(Duration.ofSeconds(1));

@@ -49,7 +49,7 @@ class ReadScenarioTest {
         cluster.deliver(cluster.n(2), cluster.n(1), Message.HeartbeatReply.class);
         Envelope<Message> late =
                 cluster.find(cluster.n(1), asking, Message.ReadIndexReply.class).orElseThrow();
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.n(1).crash(0);
         cluster.elect(cluster.n(2));
         cluster.n(2).propose("new");
@@ -79,7 +79,7 @@ class ReadScenarioTest {
         cluster.deliver(cluster.n(2), cluster.n(1), Message.HeartbeatReply.class);
         Envelope<Message> late =
                 cluster.find(cluster.n(1), asking, Message.ReadIndexReply.class).orElseThrow();
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         asking.crash(0);
         asking.start();
         cluster.run(T / 5);
@@ -116,7 +116,7 @@ class ReadScenarioTest {
         List<Long> reads = List.of(leader.read(), leader.read(), leader.read());
         while (leader.progress().membership().contains(cluster.n(2).id())) {
             cluster.drop(envelope -> envelope.message() instanceof Message.Heartbeat);
-            cluster.deliver(cluster.network().get(0));
+            cluster.deliver(cluster.network().getFirst());
         }
         // Any further answer would confirm the reads.
         cluster.isolate(leader);

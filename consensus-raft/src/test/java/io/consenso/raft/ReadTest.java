@@ -84,7 +84,7 @@ class ReadTest {
         Ready<Message> ready = harness.poll();
         assertThat(ready.sendNow()).hasSize(1);
         Message.ReadIndexRequest request =
-                (Message.ReadIndexRequest) ready.sendNow().get(0).message();
+                (Message.ReadIndexRequest) ready.sendNow().getFirst().message();
         ready = harness.receive(N2, new Message.ReadIndexReply(1, request.request(), 7))
                 .poll();
         assertThat(ready.progress().reads()).containsExactly(new ReadGrant(1, 7), new ReadGrant(2, 7));

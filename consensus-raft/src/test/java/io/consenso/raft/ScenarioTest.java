@@ -233,7 +233,7 @@ class ScenarioTest {
         cluster.n(1).propose("old");
         Envelope<Message> late =
                 cluster.find(cluster.n(1), cluster.n(3), Message.Append.class).orElseThrow();
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.n(1).crash(0);
         cluster.elect(cluster.n(2));
         cluster.n(2).propose("new");
@@ -299,7 +299,7 @@ class ScenarioTest {
         cluster.n(1).propose("a");
         cluster.deliver(cluster.n(1), cluster.n(3), Message.Append.class);
         cluster.deliver(cluster.n(3), cluster.n(1), Message.AppendAccepted.class);
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.run(T / 5);
         assertThat(cluster.n(3).appliedPayloads()).containsExactly("a");
     }
@@ -310,7 +310,7 @@ class ScenarioTest {
         EngineCluster<Message> cluster = RaftClusters.started(size);
         cluster.runUntil(() -> !cluster.leaders().isEmpty());
         int spare = (size - 1) / 2;
-        EngineReplica<Message> leader = cluster.leaders().get(0);
+        EngineReplica<Message> leader = cluster.leaders().getFirst();
         List<EngineReplica<Message>> others =
                 cluster.replicas().stream().filter(r -> r != leader).toList();
         others.subList(0, spare).forEach(replica -> replica.crash(0));
@@ -333,7 +333,7 @@ class ScenarioTest {
         cluster.n(1).propose("ghost");
         cluster.deliver(cluster.n(1), cluster.n(2), Message.Append.class);
         cluster.isolate(cluster.n(1));
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.run(2 * T);
         assertThat(cluster.n(1).role()).isNotEqualTo(Role.LEADER);
         assertThat(cluster.n(1).refused()).isEmpty();

@@ -198,7 +198,7 @@ class SnapshotScenarioTest {
             behind.install(wanted);
         }
         behind.crash(step == 3 ? 9 : 0);
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         behind.start();
         cluster.disksInstant(true);
         behind.finishWrites();

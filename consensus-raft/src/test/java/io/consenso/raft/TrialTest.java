@@ -47,7 +47,7 @@ final class TrialTest {
     @Tag("slow")
     void aFailureIsReportedShrunkAndDrawn() throws IOException {
         Trial<Forgetful> trial = Trial.of(Raft.engine(), Forgetful::new)
-                .workload((random, client) -> Workload.Request.command("", Bytes.ofUtf8("add s " + random.nextInt(5))));
+                .workload((random, _) -> Workload.Request.command("", Bytes.ofUtf8("add s " + random.nextInt(5))));
         TrialFailure failure = catchThrowableOfType(TrialFailure.class, () -> trial.run(10));
         assertThat(failure).isNotNull();
         assertThat(failure.getMessage())
@@ -61,7 +61,7 @@ final class TrialTest {
 
         Campaign.Outcome again = run(trial.schedule(failure.schedule()), failure.seed(), 1, 1);
         assertThat(again.failures()).hasSize(1);
-        assertThat(again.failures().get(0)).hasMessageContaining("replicas differ");
+        assertThat(again.failures().getFirst()).hasMessageContaining("replicas differ");
     }
 
     @Test

@@ -203,7 +203,7 @@ public abstract class EngineContract<M> {
         M message;
         try {
             message = factory().codec().decode(Bytes.wrap(frame));
-        } catch (MalformedFrameException e) {
+        } catch (MalformedFrameException _) {
             return;
         }
         Membership membership = Membership.of(List.of(PeerId.of("n1"), PeerId.of("n2"), PeerId.of("n3")));
@@ -282,7 +282,7 @@ public abstract class EngineContract<M> {
     private void majorityOf(int size) {
         EngineCluster<M> cluster = cluster(size);
         cluster.runUntil(() -> !cluster.leaders().isEmpty());
-        EngineReplica<M> leader = cluster.leaders().get(0);
+        EngineReplica<M> leader = cluster.leaders().getFirst();
         List<EngineReplica<M>> others =
                 cluster.replicas().stream().filter(r -> !r.equals(leader)).toList();
         int spare = (size - 1) / 2;
@@ -369,7 +369,7 @@ public abstract class EngineContract<M> {
         EngineCluster<M> cluster = ledByFirst(3);
         cluster.n(3).crash(0);
         cluster.n(1).propose("a");
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         for (int i = 0; i < 150; i++) {
             cluster.advance(timeout().toNanos() / 50);
             cluster.tickDue();
@@ -411,7 +411,7 @@ public abstract class EngineContract<M> {
     void aLostRequestToTheSuccessorIsRepeated() {
         EngineCluster<M> cluster = ledByFirst(3);
         transfer(cluster, 3);
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         cluster.run(timeout().toNanos() / 2);
         assertThat(cluster.leaders()).containsExactly(cluster.n(3));
     }
@@ -463,7 +463,7 @@ public abstract class EngineContract<M> {
         transfer(cluster, 3);
         List<Envelope<M>> late = List.copyOf(cluster.network());
         cluster.cut(cluster.n(1), cluster.n(3));
-        cluster.drop(envelope -> true);
+        cluster.drop(_ -> true);
         runTimeouts(cluster, 2);
         cluster.n(1).propose("a");
         cluster.settle();

@@ -124,7 +124,7 @@ public abstract class StateMachineContract {
     private void closeAll() throws IOException {
         if (!HOSTED.get().isEmpty()) {
             try {
-                close(HOSTED.get().get(0));
+                close(HOSTED.get().getFirst());
             } finally {
                 closeAll();
             }
@@ -136,7 +136,7 @@ public abstract class StateMachineContract {
     }
 
     private void runAndClose(Case test, long seed) throws Exception {
-        var unused = ScopedValue.where(HOSTED, new ArrayList<>()).call(() -> {
+        var _ = ScopedValue.where(HOSTED, new ArrayList<>()).call(() -> {
             try {
                 test.run(workload(seed, COMMANDS), new SplittableRandom(seed));
                 return true;
@@ -162,7 +162,7 @@ public abstract class StateMachineContract {
     /** Applies the same commands to two instances. Detects clocks, random numbers, identity hashes, static state. */
     @TestFactory
     Stream<DynamicTest> theSameCommandsGiveTheSameRepliesInAnyInstance() {
-        return eachSeed((workload, random) -> {
+        return eachSeed((workload, _) -> {
             List<Answer> first = workload.answersFrom(0, newMachine());
             List<Answer> second = workload.answersFrom(0, newMachine());
             requireSame("two instances given the same commands differ", first, second);
@@ -172,7 +172,7 @@ public abstract class StateMachineContract {
     /** Applies the same commands in other processes. Detects iteration orders and default locales. */
     @TestFactory
     Stream<DynamicTest> theSameCommandsGiveTheSameRepliesInAnyProcess() {
-        return eachSeed((workload, random) -> {
+        return eachSeed((workload, _) -> {
             assertThat(workload(workload.seed(), COMMANDS).digest())
                     .as("command(random) and query(random) must depend on the generator alone")
                     .isEqualTo(workload.digest());
@@ -195,7 +195,7 @@ public abstract class StateMachineContract {
 
     private static void compare(Workload workload, List<Answer> here, OtherJvm other) throws Exception {
         List<String> lines = other.lines();
-        assertThat(lines.get(0))
+        assertThat(lines.getFirst())
                 .as("command(random) and query(random) must give the same in any process")
                 .isEqualTo(Long.toString(workload.digest()));
         List<Answer> there =
@@ -206,7 +206,7 @@ public abstract class StateMachineContract {
     /** Applies the same commands with and without queries between them. */
     @TestFactory
     Stream<DynamicTest> queriesChangeNothing() {
-        return eachSeed((workload, random) -> {
+        return eachSeed((workload, _) -> {
             StateMachine asked = newMachine();
             StateMachine left = newMachine();
             int end = workload.size() / 2;
@@ -227,7 +227,7 @@ public abstract class StateMachineContract {
     /** Leaves out the commands for which {@link StateMachine#apply} throws. They must not have changed anything. */
     @TestFactory
     Stream<DynamicTest> aCommandThatThrowsChangesNothing() {
-        return eachSeed((workload, random) -> {
+        return eachSeed((workload, _) -> {
             StateMachine all = newMachine();
             StateMachine accepted = newMachine();
             for (int i = 0; i < workload.size(); i++) {
@@ -321,7 +321,7 @@ public abstract class StateMachineContract {
     /** Takes a snapshot of a new state machine. */
     @TestFactory
     Stream<DynamicTest> anEmptyStateIsAStateToo() {
-        return eachSeed((workload, random) -> {
+        return eachSeed((workload, _) -> {
             byte[] empty = written(newMachine().snapshot());
             requireRestored(workload, 0, restored(applied(workload, workload.size() / 2), empty));
         });
@@ -398,7 +398,7 @@ public abstract class StateMachineContract {
                 byte[] cut = Arrays.copyOf(whole, i == 0 ? 0 : random.nextInt(whole.length));
                 try {
                     newMachine().restore(new ByteArrayInputStream(cut));
-                } catch (IOException expected) {
+                } catch (IOException _) {
                     continue;
                 }
                 fail("restore accepted " + cut.length + " of a snapshot's " + whole.length

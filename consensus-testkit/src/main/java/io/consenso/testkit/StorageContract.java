@@ -233,7 +233,7 @@ public abstract class StorageContract extends StorageFixture {
     private boolean listsGroups() throws IOException {
         try {
             return storage().groups() != null;
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return false;
         }
     }

@@ -294,7 +294,7 @@ public abstract class TransportContract {
         Cluster cluster = createAll(A, B);
         Inbox inbox = Inbox.of(cluster, B, GROUP);
         Inbox other = Inbox.of(cluster, B, OTHER_GROUP);
-        inbox.onEach = frame -> {
+        inbox.onEach = _ -> {
             throw new IllegalStateException("thrown by a receiver, on purpose");
         };
         cluster.get(A).send(GROUP, B, Frame.of(MARK));
@@ -392,7 +392,7 @@ public abstract class TransportContract {
                     return !inbox.arrived.isEmpty();
                 }))
                 .isTrue();
-        assertThat(inbox.arrived.get(0)).isEqualTo(new Arrived(from.self(), MARK));
+        assertThat(inbox.arrived.getFirst()).isEqualTo(new Arrived(from.self(), MARK));
         to.unsubscribe(GROUP);
     }
 
@@ -439,7 +439,7 @@ public abstract class TransportContract {
     /** Collects the received frames. */
     private static final class Inbox implements Receiver {
         private final List<Arrived> arrived = new CopyOnWriteArrayList<>();
-        private volatile Consumer<Bytes> onEach = frame -> {};
+        private volatile Consumer<Bytes> onEach = _ -> {};
 
         static Inbox of(Cluster cluster, PeerId owner, String group) {
             Inbox inbox = new Inbox();

@@ -231,7 +231,7 @@ public abstract class WitnessContract<M> {
     @Test
     void aWitnessDoesNotBecomeAnotherKindOfMember() {
         first.changeMembership(now -> now.withVoter(witness.id(), ""));
-        second.input(engine -> {});
+        second.input(_ -> {});
         cluster.run(timeoutNanos);
         assertThat(first.progress().membership().isWitness(witness.id())).isTrue();
     }

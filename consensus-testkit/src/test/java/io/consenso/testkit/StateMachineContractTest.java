@@ -429,7 +429,7 @@ class StateMachineContractTest {
         public void restore(InputStream in) {
             try {
                 super.restore(in);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 counts.clear();
             }
         }

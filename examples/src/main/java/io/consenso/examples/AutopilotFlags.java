@@ -115,7 +115,7 @@ public final class AutopilotFlags {
     public boolean listsStandby() {
         return source != null
                 && !hasScheme()
-                && Words.wantedPeers(source, warning -> {}).stream().anyMatch(Addresses::isStandby);
+                && Words.wantedPeers(source, _ -> {}).stream().anyMatch(Addresses::isStandby);
     }
 
     private static void require(boolean holds, String otherwise) {

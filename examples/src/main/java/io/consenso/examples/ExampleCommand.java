@@ -36,8 +36,8 @@ public final class ExampleCommand {
     /** Returns the command line for a command of picocli, with the unit of a duration that is written without one. */
     public static CommandLine of(Object command, TimeUnit unit) {
         return Arguments.configure(new CommandLine(command), unit)
-                .setParameterExceptionHandler((e, arguments) -> complain(e.getCommandLine(), e, 2))
-                .setExecutionExceptionHandler((e, line, parsed) -> {
+                .setParameterExceptionHandler((e, _) -> complain(e.getCommandLine(), e, 2))
+                .setExecutionExceptionHandler((e, line, _) -> {
                     Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
                     return complain(line, cause, cause instanceof IllegalArgumentException ? 2 : 1);
                 });
@@ -67,7 +67,7 @@ public final class ExampleCommand {
     private static Optional<String> missingUnit(OptionSpec flag, List<String> inMillis) {
         List<String> given = flag.originalStringValues();
         // A variable provides the default of its flag.
-        String text = given.isEmpty() ? Objects.toString(flag.defaultValueString(), "") : given.get(given.size() - 1);
+        String text = given.isEmpty() ? Objects.toString(flag.defaultValueString(), "") : given.getLast();
         String setting = flag.longestName().replaceFirst("^--", "");
         if (Stream.of(flag.converters()).anyMatch(Arguments.Size.class::isInstance)) {
             return MissingUnit.ofSize(setting, text);

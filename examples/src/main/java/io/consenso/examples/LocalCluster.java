@@ -54,7 +54,7 @@ public final class LocalCluster<P extends LocalProcess> implements AutoCloseable
     public static boolean isFree(int port) {
         try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return probe.isBound();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -96,7 +96,7 @@ public final class LocalCluster<P extends LocalProcess> implements AutoCloseable
         for (P process : processes) {
             try {
                 process.kill();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

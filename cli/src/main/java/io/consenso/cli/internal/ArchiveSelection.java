@@ -33,7 +33,7 @@ public record ArchiveSelection(String source, String target, int count, BitSet n
                         choices.containsKey(given) || !archived.contains(given) ? choices.get(given) : one(given));
         boolean isObvious = from == null && choices.size() == 1 && (group == null || mayRename);
         ArchiveSelection chosen = named.or(
-                        () -> choices.values().stream().filter(any -> isObvious).findFirst())
+                        () -> choices.values().stream().filter(_ -> isObvious).findFirst())
                 .orElseThrow(() -> new IllegalArgumentException("the archive has " + choices.keySet()
                         + (name == null ? "" : ", but not " + ForeignText.quoted(name)) + "; choose with --from"));
         return group != null && mayRename ? chosen.renamed(group) : chosen;

@@ -35,7 +35,7 @@ public record PartitionName(String set, int number, int count) {
     public static Optional<String> onlySetOf(Collection<String> groups) {
         List<Optional<String>> sets =
                 groups.stream().map(PartitionName::setOf).distinct().toList();
-        return sets.size() == 1 ? sets.get(0) : Optional.empty();
+        return sets.size() == 1 ? sets.getFirst() : Optional.empty();
     }
 
     /** Returns whether partitions can have this name. */

@@ -142,7 +142,7 @@ public record PartitionsBackup(String name, int count) {
     /** Checks these partitions in the stream after the header. */
     public List<Backup.Description> verify(InputStream in, BitSet numbers) throws IOException {
         List<Backup.Description> parts = new ArrayList<>();
-        forEach(in, numbers, (number, header, backup) -> parts.add(Backup.verify(backup)));
+        forEach(in, numbers, (_, _, backup) -> parts.add(Backup.verify(backup)));
         if (parts.size() == count && in.read() >= 0) {
             throw new IOException("the backup is damaged: it has data after its last partition");
         }

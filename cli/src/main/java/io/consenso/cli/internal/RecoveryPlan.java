@@ -66,8 +66,8 @@ public record RecoveryPlan(
                     "the nodes have " + (counts.isEmpty() ? "no partition" : "different numbers of partitions")
                             + " of '" + set + "'. Nothing has changed. Check --group and --data, or restore a backup");
         }
-        return IntStream.range(PartitionName.DIRECTORY, counts.get(0))
-                .mapToObj(number -> new PartitionName(set, number, counts.get(0)).group())
+        return IntStream.range(PartitionName.DIRECTORY, counts.getFirst())
+                .mapToObj(number -> new PartitionName(set, number, counts.getFirst()).group())
                 .map(group -> of(group, byGroup.getOrDefault(group, List.of())))
                 .toList();
     }
@@ -91,13 +91,14 @@ public record RecoveryPlan(
                     group,
                     nodesOf(intact.stream()) + " have different groups or histories."
                             + " Run 'consenso remove-group' on the wrong ones, and repeat the command");
-        } else if (hasMajority(current) || (copies.size() == 1 && copies.get(0).isBackup())) {
+        } else if (hasMajority(current)
+                || (copies.size() == 1 && copies.getFirst().isBackup())) {
             return new RecoveryPlan(group, null, null, 0, nodesOf(replaced.stream()), null);
         }
         return copies.stream()
                 .filter(copy -> copy.problem() != null)
                 .min(RECENCY)
-                .or(() -> mostRecent(current).filter(any -> current.stream().anyMatch(SurvivingCopy::isMember)))
+                .or(() -> mostRecent(current).filter(_ -> current.stream().anyMatch(SurvivingCopy::isMember)))
                 .map(chosen -> continuedOn(chosen, copies))
                 .orElseGet(() -> refused(group, "no member has survived. Use 'consenso restore'"));
     }

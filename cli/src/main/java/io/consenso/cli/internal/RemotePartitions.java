@@ -134,7 +134,7 @@ public final class RemotePartitions implements AutoCloseable {
 
     /** Returns the result, unless the future fails or is late. */
     public static <T> Optional<T> await(CompletableFuture<T> future, Duration within) {
-        return future.handle((value, failure) -> Optional.ofNullable(value))
+        return future.handle((value, _) -> Optional.ofNullable(value))
                 .completeOnTimeout(Optional.empty(), TimeUnit.NANOSECONDS.convert(within), TimeUnit.NANOSECONDS)
                 .join();
     }

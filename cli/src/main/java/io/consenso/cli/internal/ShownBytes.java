@@ -82,9 +82,9 @@ public final class ShownBytes {
         }
         try (JsonReader reader = new JsonReader(new StringReader(text))) {
             reader.setStrictness(Strictness.STRICT);
-            var unused = JsonParser.parseReader(reader);
+            var _ = JsonParser.parseReader(reader);
             return reader.peek() == JsonToken.END_DOCUMENT;
-        } catch (IOException | JsonParseException e) {
+        } catch (IOException | JsonParseException _) {
             return false;
         }
     }

@@ -52,7 +52,7 @@ public record StoredPartitions(Storage storage) {
         List<String> parts = groupsOf(name.replaceFirst("\\.node$", ""));
         if (!parts.isEmpty() && !groups().contains(name)) {
             throw new IllegalArgumentException(
-                    "'" + name + "' is not one group; name a partition, such as " + parts.get(0) + advice);
+                    "'" + name + "' is not one group; name a partition, such as " + parts.getFirst() + advice);
         }
     }
 

@@ -109,7 +109,7 @@ public final class TakeOverPlan {
     }
 
     private static RecoveryPlan checked(RecoveryPlan plan, SurvivingCopy chosen, Archive archive) throws IOException {
-        long historyId = chosen.histories().stream().reduce(0L, (earlier, later) -> later);
+        long historyId = chosen.histories().stream().reduce(0L, (_, later) -> later);
         var identity = new GroupIdentity(chosen.groupId(), historyId);
         ArchivedHistory own = archive.history(plan.group(), identity);
         LogPoint end = own.end();
@@ -147,7 +147,7 @@ public final class TakeOverPlan {
         try {
             return log.missing() > 0
                     || archived.entriesAfter(end - 1).stream().anyMatch(entry -> entry.epoch() > log.epoch());
-        } catch (ArchiveDamageException onlyInSnapshot) {
+        } catch (ArchiveDamageException _) {
             return true;
         }
     }

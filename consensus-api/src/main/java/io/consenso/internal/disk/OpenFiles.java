@@ -24,7 +24,7 @@ public final class OpenFiles {
             Matcher limit =
                     FILES_MAX.matcher(Files.readString(Path.of("/proc/self/limits"), StandardCharsets.ISO_8859_1));
             return limit.find() ? Long.parseLong(limit.group(1)) : ASSUMED_FILES_MAX;
-        } catch (IOException | SecurityException e) {
+        } catch (IOException | SecurityException _) {
             return ASSUMED_FILES_MAX;
         }
     }

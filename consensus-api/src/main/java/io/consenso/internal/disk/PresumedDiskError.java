@@ -52,7 +52,7 @@ public final class PresumedDiskError extends IOError {
     public static boolean isReportedBy(DiskState files) {
         try {
             return files.getClass().getMethod("diskError").getDeclaringClass() != DiskState.class;
-        } catch (NoSuchMethodException | NoClassDefFoundError e) {
+        } catch (NoSuchMethodException | NoClassDefFoundError _) {
             // Another method of the class may name a class of an optional library.
             return false;
         }

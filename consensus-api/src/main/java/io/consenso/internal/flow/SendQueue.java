@@ -155,7 +155,7 @@ public final class SendQueue<T extends SendQueue.Item> {
         if (shedding(nowNanos).isPresent()) {
             return false;
         }
-        promote(item -> true);
+        promote(_ -> true);
         return isBacklogged;
     }
 

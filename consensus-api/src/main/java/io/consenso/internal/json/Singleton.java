@@ -25,8 +25,8 @@ public record Singleton(Field constant) {
         if (constants.isEmpty() && type.getDeclaringClass() != null) {
             constants = constants(type.getDeclaringClass(), type);
         }
-        return constants.size() == 1 && constants.get(0).trySetAccessible()
-                ? Optional.of(new Singleton(constants.get(0)))
+        return constants.size() == 1 && constants.getFirst().trySetAccessible()
+                ? Optional.of(new Singleton(constants.getFirst()))
                 : Optional.empty();
     }
 

@@ -68,7 +68,7 @@ public final class TypeCheck<J> {
             var check = new TypeCheck<>(model);
             check.declared(type, path);
             return Set.copyOf(check.plainRecords);
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             // The library follows type arguments that grow with each level without a limit.
             throw new Refusal(path, "the types are nested too deeply");
         }

@@ -63,7 +63,7 @@ public final class StackProbe {
     /** Throws {@link StackOverflowError} if the stack is too short. */
     public void require() {
         try {
-            var unused = (int) method.invokeExact(1);
+            var _ = (int) method.invokeExact(1);
         } catch (Error e) {
             throw e;
         } catch (Throwable t) {
@@ -76,7 +76,7 @@ public final class StackProbe {
         try {
             require();
             return true;
-        } catch (VirtualMachineError e) {
+        } catch (VirtualMachineError _) {
             return false;
         }
     }

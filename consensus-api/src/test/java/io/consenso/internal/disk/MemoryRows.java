@@ -16,7 +16,7 @@ public final class MemoryRows implements ReservedRows {
     private final Map<Family, NavigableMap<byte[], byte[]>> families = new EnumMap<>(Family.class);
 
     private NavigableMap<byte[], byte[]> of(Family family) {
-        return families.computeIfAbsent(family, any -> new TreeMap<>(Arrays::compareUnsigned));
+        return families.computeIfAbsent(family, _ -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
     @Override

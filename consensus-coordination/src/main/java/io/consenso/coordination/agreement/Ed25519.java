@@ -58,7 +58,7 @@ final class Ed25519 implements Signatures {
             signature.initVerify(key);
             signature.update(content.asByteBuffer());
             return signature.verify(signed.toArray());
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

@@ -54,7 +54,7 @@ final class InteractiveConsistencyAlgorithm implements RoundAlgorithm<Map<PeerId
     public void end(int round, List<Received> inbox) {
         for (Received received : inbox) {
             if (received.message() instanceof OralOrder said) {
-                Optional.ofNullable(trees.get(said.path().get(0)))
+                Optional.ofNullable(trees.get(said.path().getFirst()))
                         .ifPresent(tree -> tree.receive(received.from(), said));
             }
         }

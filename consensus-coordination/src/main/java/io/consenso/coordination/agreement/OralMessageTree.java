@@ -63,7 +63,7 @@ final class OralMessageTree {
      */
     void receive(PeerId from, OralOrder message) {
         List<PeerId> path = message.path();
-        if (isPossible(path) && path.get(path.size() - 1).equals(from)) {
+        if (isPossible(path) && path.getLast().equals(from)) {
             received.putIfAbsent(path, message.order());
         }
     }
@@ -175,7 +175,7 @@ final class OralMessageTree {
 
     private boolean isPossible(List<PeerId> path) {
         return !path.isEmpty()
-                && path.get(0).equals(commander)
+                && path.getFirst().equals(commander)
                 && !path.contains(self)
                 && peers.containsAll(path)
                 && path.stream().distinct().count() == path.size();

@@ -100,7 +100,7 @@ final class RoundAgreement<V> implements Agreement<V> {
     }
 
     private static <T> void pass(CompletableFuture<T> from, CompletableFuture<T> to) {
-        CompletableFuture<T> unused = from.whenComplete((value, thrown) -> {
+        CompletableFuture<T> _ = from.whenComplete((value, thrown) -> {
             if (thrown == null) {
                 to.complete(value);
             } else {

@@ -123,8 +123,8 @@ final class SignedMessageAlgorithm implements RoundAlgorithm<Bytes> {
     private boolean isGenuine(PeerId from, SignedOrder order) {
         List<PeerId> signers = order.signers();
         return !signers.isEmpty()
-                && signers.get(0).equals(commander)
-                && signers.get(signers.size() - 1).equals(from)
+                && signers.getFirst().equals(commander)
+                && signers.getLast().equals(from)
                 && !signers.contains(self)
                 && peers.containsAll(signers)
                 && signers.stream().distinct().count() == signers.size()
@@ -154,7 +154,7 @@ final class SignedMessageAlgorithm implements RoundAlgorithm<Bytes> {
                                 group,
                                 commander,
                                 order.order(),
-                                order.endorsements().get(0).signature()))
+                                order.endorsements().getFirst().signature()))
                         .toList());
     }
 }

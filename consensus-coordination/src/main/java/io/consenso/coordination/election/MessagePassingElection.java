@@ -36,7 +36,7 @@ abstract class MessagePassingElection<M> implements Election {
         self = member.self();
         callbacks = new CallbackLanes(member.group() + "/" + member.self(), member.host());
         this.process = new Announcing(process);
-        runner = ProcessRunner.start(member, this.process, codec, why -> end());
+        runner = ProcessRunner.start(member, this.process, codec, _ -> end());
     }
 
     @Override
@@ -46,7 +46,7 @@ abstract class MessagePassingElection<M> implements Election {
 
     @Override
     public final void listen(ElectionListener listener) {
-        runner.call((announcing, now) -> announcing.listen(listener));
+        runner.call((announcing, _) -> announcing.listen(listener));
     }
 
     @Override

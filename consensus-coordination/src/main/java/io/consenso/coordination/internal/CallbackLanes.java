@@ -119,7 +119,7 @@ public final class CallbackLanes {
         CompletableFuture<T> handed = new RequestFuture<>();
         // A future that is complete before the application gets it has no callbacks.
         boolean isDone = source.isDone();
-        var unused = source.whenComplete((value, failure) -> {
+        var _ = source.whenComplete((value, failure) -> {
             Runnable completion = () -> {
                 whenTaken.run();
                 if (failure == null) {

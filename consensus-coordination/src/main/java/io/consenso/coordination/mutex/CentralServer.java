@@ -65,7 +65,7 @@ final class CentralServer {
     List<Send<CentralServerMessage>> request(long now, PeerId from, CentralServerMessage.Request request) {
         lastToken = Math.max(lastToken, request.tokenSeen());
         ClientRequest waiting = new ClientRequest(from, request.request());
-        Resource resource = resources.computeIfAbsent(request.resource(), name -> new Resource());
+        Resource resource = resources.computeIfAbsent(request.resource(), _ -> new Resource());
         if (resource.held != null && resource.held.waiting().equals(waiting)) {
             // The client asks again, so the grant was lost, or the client refused its epoch.
             resource.held = null;
@@ -109,7 +109,7 @@ final class CentralServer {
                             holding.remainingNanos()
                                     + 2 * options.messageDelayMax().toNanos(),
                             options.serverHoldNanos());
-            resources.computeIfAbsent(holding.resource(), name -> new Resource()).held =
+            resources.computeIfAbsent(holding.resource(), _ -> new Resource()).held =
                     new Held(new ClientRequest(from, holding.request()), holding.token(), until);
         }
         return unreported.isEmpty() ? recovered(now) : List.of();

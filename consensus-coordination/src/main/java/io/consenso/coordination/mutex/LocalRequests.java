@@ -29,8 +29,7 @@ final class LocalRequests {
     }
 
     void add(Request request) {
-        waiting.computeIfAbsent(request.resource(), resource -> new ArrayDeque<>())
-                .add(request);
+        waiting.computeIfAbsent(request.resource(), _ -> new ArrayDeque<>()).add(request);
     }
 
     /** Returns the resources with waiting requests, as a copy. */
@@ -104,7 +103,7 @@ final class LocalRequests {
     }
 
     private void remove(Request request) {
-        waiting.computeIfPresent(request.resource(), (resource, queue) -> {
+        waiting.computeIfPresent(request.resource(), (_, queue) -> {
             queue.remove(request);
             return queue.isEmpty() ? null : queue;
         });

@@ -58,7 +58,7 @@ abstract class MessagePassingMutex<M> implements ExpiringMutex {
         long number = pending.awaitRelease(sent);
         runner.call((process, now) -> process.release(now, grant));
         // The messages of a call are sent when it returns, so the release is complete in the next call.
-        runner.call((process, now) -> {
+        runner.call((_, _) -> {
             pending.released(number);
             return List.of();
         });
@@ -66,7 +66,7 @@ abstract class MessagePassingMutex<M> implements ExpiringMutex {
     }
 
     private void releaseUnwanted(MutexGrant grant) {
-        var unused = release(grant);
+        var _ = release(grant);
     }
 
     @Override

@@ -52,7 +52,7 @@ public final class ReplicatedMutex implements Mutex {
         CompletableFuture<MutexGrant> result = new RequestFuture<>();
         long number = requests.incrementAndGet();
         waiting.put(number, result);
-        CompletableFuture<Grant> unused = awaited.whenComplete((lock, failure) -> {
+        CompletableFuture<Grant> _ = awaited.whenComplete((lock, failure) -> {
             if (lock == null) {
                 result.completeExceptionally(failed(failure));
             } else {
@@ -60,7 +60,7 @@ public final class ReplicatedMutex implements Mutex {
             }
         });
         // The caller may cancel the result, and so does close().
-        CompletableFuture<MutexGrant> unusedToo = result.whenComplete((grant, failure) -> {
+        CompletableFuture<MutexGrant> _ = result.whenComplete((_, _) -> {
             waiting.remove(number);
             RequestFuture.abandon(awaited);
         });
@@ -73,12 +73,12 @@ public final class ReplicatedMutex implements Mutex {
     private void deliver(CompletableFuture<MutexGrant> result, String resource, Grant lock) {
         MutexGrant grant = new MutexGrant(resource, self, lock.token());
         held.put(grant, lock);
-        CompletableFuture<Void> unused = lock.lost().thenRun(() -> held.remove(grant));
+        CompletableFuture<Void> _ = lock.lost().thenRun(() -> held.remove(grant));
         if (isClosed.get()) {
             result.completeExceptionally(closed());
         }
         if (!result.complete(grant) || isClosed.get()) {
-            CompletableFuture<Void> unusedToo = release(grant);
+            CompletableFuture<Void> _ = release(grant);
         }
     }
 
@@ -100,7 +100,7 @@ public final class ReplicatedMutex implements Mutex {
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
             for (MutexGrant grant : Set.copyOf(held.keySet())) {
-                CompletableFuture<Void> unused = release(grant);
+                CompletableFuture<Void> _ = release(grant);
             }
             // Last, because it runs the actions of the application.
             waiting.values().forEach(result -> result.completeExceptionally(closed()));

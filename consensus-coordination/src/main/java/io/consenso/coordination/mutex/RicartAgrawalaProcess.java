@@ -180,7 +180,7 @@ final class RicartAgrawalaProcess implements MutexProcess<RicartAgrawalaMessage>
             return new Send<>(from, new RicartAgrawalaMessage.Reply(request.time(), resource));
         }
         restartHeartbeat(now);
-        deferred.computeIfAbsent(resource, name -> new LinkedHashMap<>()).merge(from, request.time(), Math::max);
+        deferred.computeIfAbsent(resource, _ -> new LinkedHashMap<>()).merge(from, request.time(), Math::max);
         return new Send<>(from, new RicartAgrawalaMessage.Deferred(request.time(), resource));
     }
 

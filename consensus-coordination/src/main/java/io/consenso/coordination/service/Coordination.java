@@ -149,7 +149,7 @@ public final class Coordination implements AutoCloseable {
      */
     @Override
     public void close() {
-        CompletableFuture<Void> unused = client.close();
+        CompletableFuture<Void> _ = client.close();
     }
 
     /**

@@ -211,7 +211,7 @@ final class CoordinationClient implements MachineObserver {
         CompletableFuture<T> derived = new RequestFuture<>();
         // A future that fails before the application gets it has no callbacks.
         boolean isRefused = acquired.isCompletedExceptionally();
-        CompletableFuture<Grant> unused = acquired.whenComplete((grant, failure) -> {
+        CompletableFuture<Grant> _ = acquired.whenComplete((grant, failure) -> {
             BooleanSupplier delivery = delivery(derived, () -> outcome.apply(grant, failure));
             Runnable completion = () -> {
                 if (!delivery.getAsBoolean() && grant != null) {
@@ -226,7 +226,7 @@ final class CoordinationClient implements MachineObserver {
                 callbacks.complete(derived, completion);
             }
         });
-        RequestFuture.whenDone(derived, (value, failure) -> RequestFuture.abandon(acquired));
+        RequestFuture.whenDone(derived, (_, _) -> RequestFuture.abandon(acquired));
         return derived;
     }
 
@@ -283,7 +283,7 @@ final class CoordinationClient implements MachineObserver {
             return group.propose(command.build());
         }
         long before = host.nanoTime();
-        return group.propose(command.setClient(id).build()).whenComplete((reply, failure) -> {
+        return group.propose(command.setClient(id).build()).whenComplete((_, failure) -> {
             if (failure == null && lease.gainNanos(before) > lease.lastingNanos() / 10) {
                 // On the lane, after the events of earlier log entries: the lease may have expired before this command.
                 lane.execute(() -> renewLease(before));
@@ -294,7 +294,7 @@ final class CoordinationClient implements MachineObserver {
     /** Proposes a command of the client itself and calls one of the functions on the lane. */
     void send(CoordinationCommand.Builder command, Consumer<CoordinationReply> answered, Consumer<Throwable> failed) {
         long before = host.nanoTime();
-        CompletableFuture<CoordinationReply> unused = group.propose(
+        CompletableFuture<CoordinationReply> _ = group.propose(
                         command.setClient(id).build())
                 .whenComplete((reply, failure) -> lane.execute(() -> {
                     if (failure == null) {
@@ -417,14 +417,14 @@ final class CoordinationClient implements MachineObserver {
                 state.removeObserver(this);
                 monitor.forgetAll();
                 acquires.close();
-                CompletableFuture<Void> unused = releases.allDone().thenRun(this::end);
+                CompletableFuture<Void> _ = releases.allDone().thenRun(this::end);
             }
         });
         return callbacks.handOver(ended);
     }
 
     void onEnd(Runnable action) {
-        var unused = ended.thenRun(action);
+        var _ = ended.thenRun(action);
     }
 
     private void end() {

@@ -99,7 +99,7 @@ public final class CoordinationMachine implements StateMachine {
         if (type == Leases.class) {
             return Optional.of(type.cast(Leases.FEATURE));
         }
-        EffectSource source = effects -> {};
+        EffectSource source = _ -> {};
         return type == EffectSource.class ? Optional.of(type.cast(source)) : StateMachine.super.feature(type);
     }
 
@@ -111,7 +111,7 @@ public final class CoordinationMachine implements StateMachine {
         CoordinationReply.Builder reply = CoordinationReply.newBuilder();
         try {
             apply(command, CoordinationCommand.parseFrom(command.payload().asByteBuffer()), reply);
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             reply.setRefusal(Refusal.newBuilder()
                     .setReason(Refusal.Reason.MALFORMED)
                     .setText("not a command of the coordination service"));

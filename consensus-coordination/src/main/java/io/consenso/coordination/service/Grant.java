@@ -67,7 +67,7 @@ public final class Grant {
 
     /** Releases a grant that nobody waits for. */
     void giveBack() {
-        var unused = releaseOnLane();
+        var _ = releaseOnLane();
     }
 
     /** Like {@link #release}, but the future completes on the client's lane. */
@@ -79,7 +79,7 @@ public final class Grant {
 
     /** Runs the action on the client's lane when the grant is lost. */
     void whenLost(Runnable action) {
-        var unused = lost.thenRun(action);
+        var _ = lost.thenRun(action);
     }
 
     void lose() {

@@ -50,7 +50,7 @@ final class KeepAlives {
             inFlight++;
             client.send(
                     CoordinationCommand.newBuilder().setKeepAlive(KeepAlive.getDefaultInstance()),
-                    reply -> inFlight--,
+                    _ -> inFlight--,
                     this::failed);
         }
     }

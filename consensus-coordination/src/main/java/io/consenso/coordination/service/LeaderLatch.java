@@ -77,7 +77,7 @@ public final class LeaderLatch implements AutoCloseable {
     private void becomeCandidate() {
         CompletableFuture<Grant> mine = client.acquire(key, 1, 1, false, FOREVER);
         candidacy = mine;
-        CompletableFuture<Grant> unused = mine.whenComplete((grant, failure) -> {
+        CompletableFuture<Grant> _ = mine.whenComplete((grant, failure) -> {
             if (grant != null) {
                 lead(mine, grant);
             } else if (failure != null && !mine.isCancelled() && !client.isClosed()) {
@@ -142,7 +142,7 @@ public final class LeaderLatch implements AutoCloseable {
             }
             CompletableFuture<Void> released =
                     grant == null ? CompletableFuture.completedFuture(null) : grant.releaseOnLane();
-            CompletableFuture<Void> unused = released.thenRun(() -> resigned.complete(null));
+            CompletableFuture<Void> _ = released.thenRun(() -> resigned.complete(null));
         });
         return client.callbacks().handOver(resigned);
     }
@@ -224,6 +224,6 @@ public final class LeaderLatch implements AutoCloseable {
         Surroundings.requireStack();
         isClosed = true;
         unwatch.run();
-        CompletableFuture<Void> unused = endCandidacy();
+        CompletableFuture<Void> _ = endCandidacy();
     }
 }

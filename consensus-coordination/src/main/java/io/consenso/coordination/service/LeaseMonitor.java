@@ -99,9 +99,9 @@ final class LeaseMonitor {
 
     private void expire(long client, LatestCommand command) {
         Expire.Builder expire = Expire.newBuilder().setClient(client).setLastHeard(command.index);
-        CompletableFuture<CoordinationReply> unused = group.propose(
+        CompletableFuture<CoordinationReply> _ = group.propose(
                         CoordinationCommand.newBuilder().setExpire(expire).build())
-                .whenComplete((reply, failure) -> lane.execute(() -> {
+                .whenComplete((_, failure) -> lane.execute(() -> {
                     expiring.remove(client);
                     if (failure == null) {
                         latest.remove(client, command);

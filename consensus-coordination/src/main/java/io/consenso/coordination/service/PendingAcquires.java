@@ -76,7 +76,7 @@ final class PendingAcquires {
         long waitNanos = Math.min(TimeUnit.NANOSECONDS.convert(deadline), Long.MAX_VALUE / 2);
         PendingAcquire acquire = new PendingAcquire(
                 key, permits, capacity, failsIfBusy, host.nanoTime() + waitNanos, client.nextRequest());
-        CompletableFuture<Grant> unused = acquire.result().whenComplete((grant, failure) -> {
+        CompletableFuture<Grant> _ = acquire.result().whenComplete((_, _) -> {
             if (!acquire.isAnswered()) {
                 client.execute(() -> giveUp(acquire));
             }
@@ -207,7 +207,7 @@ final class PendingAcquires {
      */
     private void leaveBarrier(PendingAcquire acquire) {
         acquire.enter(Stage.LEAVING);
-        CompletableFuture<Void> unused = client.releases()
+        CompletableFuture<Void> _ = client.releases()
                 .add(acquire.key(), acquire.id())
                 .handle((left, failure) -> {
                     if (acquire.isOpen()) {
@@ -266,7 +266,7 @@ final class PendingAcquires {
     }
 
     private void withdraw(PendingAcquire acquire) {
-        CompletableFuture<Optional<QueuedRequest>> unused = client.releases().add(acquire.key(), acquire.id());
+        CompletableFuture<Optional<QueuedRequest>> _ = client.releases().add(acquire.key(), acquire.id());
     }
 
     /** Releases every grant and gives up every request. */
@@ -349,8 +349,7 @@ final class PendingAcquires {
                 end(acquire);
                 client.watchers().firstChanged(acquire.key());
             }
-            CompletableFuture<Void> unused =
-                    client.releases().done(acquire.id()).thenRun(() -> released.complete(null));
+            CompletableFuture<Void> _ = client.releases().done(acquire.id()).thenRun(() -> released.complete(null));
         });
         return released;
     }

@@ -79,7 +79,7 @@ final class PendingReleases {
     /** Returns a future that completes when the request is removed, or when the lease has expired. */
     CompletableFuture<Void> done(RequestId request) {
         PendingRelease known = open.get(request);
-        return known == null ? CompletableFuture.completedFuture(null) : known.outcome.handle((left, failure) -> null);
+        return known == null ? CompletableFuture.completedFuture(null) : known.outcome.handle((_, _) -> null);
     }
 
     /** Returns a future that completes when all requests are removed, or when the lease has expired. */

@@ -57,7 +57,7 @@ final class RemoteState {
     // Guarded by this.
     private final List<Poll> polls = new ArrayList<>();
     private long ownClient;
-    private BiConsumer<Long, Throwable> beginAgain = (id, cause) -> {};
+    private BiConsumer<Long, Throwable> beginAgain = (_, _) -> {};
 
     /** The history of the view, or empty until the remote client has one. */
     private Optional<GroupIdentity> history = Optional.empty();
@@ -110,7 +110,7 @@ final class RemoteState {
     private synchronized void begin(CoordinationClient opened) {
         ownClient = opened.id();
         beginAgain = opened::beginAgain;
-        var unused = fault.thenAccept(opened::disconnected);
+        var _ = fault.thenAccept(opened::disconnected);
         poll();
     }
 
@@ -231,11 +231,11 @@ final class RemoteState {
     private void await(Poll poll) {
         boolean lackedRoom = lacksRoom;
         lacksRoom = poll.reply()
-                .handle((reply, failure) -> failure instanceof ConsensusException.Overloaded)
+                .handle((_, failure) -> failure instanceof ConsensusException.Overloaded)
                 .getNow(false);
         if (!lacksRoom) {
             polls.add(poll);
-            var unused = poll.reply().whenComplete((reply, failure) -> lane.execute(() -> ended(poll, reply, failure)));
+            var _ = poll.reply().whenComplete((reply, failure) -> lane.execute(() -> ended(poll, reply, failure)));
         } else if (!lackedRoom) {
             lane.after(CoordinationClient.RETRY_NANOS, this::pollAgain);
         }
@@ -314,8 +314,8 @@ final class RemoteState {
         CoordinationCommand nothing = CoordinationCommand.newBuilder()
                 .setKeepAlive(KeepAlive.getDefaultInstance())
                 .build();
-        var unused = LibraryCalls.renew(Bytes.wrap(nothing.toByteArray()), client::propose)
-                .whenComplete((reply, failure) -> lane.execute(() -> {
+        var _ = LibraryCalls.renew(Bytes.wrap(nothing.toByteArray()), client::propose)
+                .whenComplete((_, failure) -> lane.execute(() -> {
                     if (failure == null || isOfFormerHistory(poll)) {
                         resume();
                     } else {

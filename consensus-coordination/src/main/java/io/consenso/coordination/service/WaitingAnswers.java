@@ -119,7 +119,7 @@ final class WaitingAnswers {
             boolean isShortOfTime = mode.timeout()
                     .filter(left -> left.toNanos() < timeoutNanos / 2)
                     .isPresent();
-            var unused = query.apply(mode).thenAccept(this::receive).whenComplete((nothing, failure) -> {
+            var _ = query.apply(mode).thenAccept(this::receive).whenComplete((_, failure) -> {
                 if (failure == null) {
                     return;
                 }

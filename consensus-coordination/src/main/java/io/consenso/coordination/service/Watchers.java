@@ -61,7 +61,7 @@ final class Watchers {
                 List.of(watch),
                 (before, added) ->
                         Stream.concat(before.stream(), added.stream()).toList());
-        return () -> all.computeIfPresent(key, (same, before) -> {
+        return () -> all.computeIfPresent(key, (_, before) -> {
             List<W> rest = before.stream().filter(other -> !other.equals(watch)).toList();
             return rest.isEmpty() ? null : rest;
         });
@@ -91,7 +91,8 @@ final class Watchers {
         long bytes = 0;
         for (Map.Entry<String, List<MapWatch>> map : maps.entrySet()) {
             List<MapWatch> all = map.getValue();
-            String prefix = all.stream().map(MapWatch::prefix).reduce(all.get(0).prefix(), Watchers::commonPrefix);
+            String prefix =
+                    all.stream().map(MapWatch::prefix).reduce(all.getFirst().prefix(), Watchers::commonPrefix);
             bytes += ENTRY_BYTES + computeStringSizeNoTag(map.getKey()) + computeStringSizeNoTag(prefix);
             if (bytes > bytesMax) {
                 return Optional.empty();

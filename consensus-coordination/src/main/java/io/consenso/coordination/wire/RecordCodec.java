@@ -80,7 +80,7 @@ public final class RecordCodec<M extends Message> implements EngineFactory.Codec
     public String describe(Bytes frame) {
         try {
             return decode(frame).describe();
-        } catch (MalformedFrameException e) {
+        } catch (MalformedFrameException _) {
             return "Malformed";
         }
     }

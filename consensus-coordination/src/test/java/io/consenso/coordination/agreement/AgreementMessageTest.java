@@ -85,7 +85,7 @@ class AgreementMessageTest {
                 AgreementMessage message = AgreementMessage.CODEC.decode(Bytes.of(damaged));
                 read++;
                 hearAll(message);
-            } catch (MalformedFrameException e) {
+            } catch (MalformedFrameException _) {
                 malformed++;
             }
         }

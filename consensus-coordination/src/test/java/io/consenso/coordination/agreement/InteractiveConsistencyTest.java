@@ -87,7 +87,7 @@ class InteractiveConsistencyTest {
             vector.await(4);
             vector.run();
             assertThat(new HashSet<>(vector.decided())).hasSize(1);
-            assertThat(vector.decided().get(0)).containsEntry(vector.peer(4), MISSING);
+            assertThat(vector.decided().getFirst()).containsEntry(vector.peer(4), MISSING);
             assertThat(vector.decision(1).orElseThrow().faultyCommanders())
                     .extracting(FaultyCommander::commander)
                     .containsExactly(vector.peer(4));
@@ -99,13 +99,14 @@ class InteractiveConsistencyTest {
     void oneTraitorOfFourCannotMakeVectorsDifferWhateverItDoes() {
         Choices lies = new Choices();
         everyStrategyFails(
-                lies, (to, path, truth) -> lies.choose(path.size() == 1 ? WORDS : List.of(truth, WORDS.get(0))));
+                lies, (_, path, truth) -> lies.choose(path.size() == 1 ? WORDS : List.of(truth, WORDS.getFirst())));
         assertThat(lies.runs()).isEqualTo(27 * 64);
         Choices gaps = new Choices();
         everyStrategyFails(
                 gaps,
-                (to, path, truth) ->
-                        path.size() == 1 ? gaps.choose(WORDS) : gaps.choose(List.of(WORDS.get(0), Optional.empty())));
+                (_, path, _) -> path.size() == 1
+                        ? gaps.choose(WORDS)
+                        : gaps.choose(List.of(WORDS.getFirst(), Optional.empty())));
         assertThat(gaps.runs()).isEqualTo(27 * 64);
     }
 
@@ -125,7 +126,7 @@ class InteractiveConsistencyTest {
         int differing = 0;
         do {
             differing += isConsistent(
-                            steps(3, 1, traitor, (to, path, truth) -> choices.choose(WORDS))
+                            steps(3, 1, traitor, (_, _, _) -> choices.choose(WORDS))
                                     .run(),
                             traitor)
                     ? 0
@@ -144,7 +145,7 @@ class InteractiveConsistencyTest {
             for (int i = 0; i < traitorsMax; i++) {
                 traitors.add(PeerId.of("p" + random.nextInt(1, size + 1)));
             }
-            Lie lie = (to, path, truth) -> random.nextBoolean() ? truth : WORDS.get(random.nextInt(WORDS.size()));
+            Lie lie = (_, _, truth) -> random.nextBoolean() ? truth : WORDS.get(random.nextInt(WORDS.size()));
             try (var vector = new SimulatedAgreement<>(
                             seed,
                             size,
@@ -183,7 +184,7 @@ class InteractiveConsistencyTest {
     void messagesAreNTimesThoseOfOneCommander() {
         for (int traitors = 0; traitors <= 2; traitors++) {
             int size = 3 * traitors + 2;
-            LockStep<Map<PeerId, Bytes>> steps = steps(size, traitors, Set.of(), (to, path, truth) -> truth);
+            LockStep<Map<PeerId, Bytes>> steps = steps(size, traitors, Set.of(), (_, _, truth) -> truth);
             steps.run();
             int product = size;
             for (int round = 1; round <= traitors + 1; round++) {
@@ -197,7 +198,7 @@ class InteractiveConsistencyTest {
 
     @Test
     void tooFewProcessesAreRefused() {
-        try (var vector = new SimulatedAgreement<Map<PeerId, Bytes>>(1, 1, member -> {
+        try (var vector = new SimulatedAgreement<Map<PeerId, Bytes>>(1, 1, _ -> {
             throw new AssertionError("not started");
         })) {
             var node = vector.group.node(vector.peer(1));
@@ -205,7 +206,7 @@ class InteractiveConsistencyTest {
             assertThatThrownBy(() -> InteractiveConsistency.join(three, options(1)))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessage("interactive consistency with m = 1 needs N >= 3m+1 = 4, but the group has 3");
-            assertThatThrownBy(() -> Traitor.join(three, options(1), (to, path, truth) -> truth))
+            assertThatThrownBy(() -> Traitor.join(three, options(1), (_, _, truth) -> truth))
                     .isInstanceOf(IllegalArgumentException.class);
             assertThatThrownBy(() -> options(-1)).isInstanceOf(IllegalArgumentException.class);
         }

@@ -53,7 +53,7 @@ final class LockStep<V> {
         for (Map.Entry<PeerId, RoundAlgorithm<V>> process : processes.entrySet()) {
             for (Send<AgreementMessage> send : process.getValue().begin(round)) {
                 messages++;
-                inboxes.computeIfAbsent(send.to(), peer -> new ArrayList<>())
+                inboxes.computeIfAbsent(send.to(), _ -> new ArrayList<>())
                         .add(new Received(process.getKey(), send.message()));
             }
         }

@@ -34,8 +34,7 @@ class OralGeneralsTest {
         for (int traitor = 1; traitor <= size; traitor++) {
             for (Bytes order : List.of(ATTACK, RETREAT)) {
                 Choices choices = new Choices();
-                Generals generals =
-                        Generals.of(size, 1, order, Set.of(traitor), (to, path, truth) -> choices.choose(WORDS));
+                Generals generals = Generals.of(size, 1, order, Set.of(traitor), (_, _, _) -> choices.choose(WORDS));
                 do {
                     generals.check(generals.oral(1).run(), choices);
                 } while (choices.nextRun());
@@ -62,7 +61,7 @@ class OralGeneralsTest {
         List<Optional<Bytes>> words =
                 List.of(Optional.of(ATTACK), Optional.of(RETREAT), Optional.of(WAIT), Optional.empty());
         double honesty = random.nextDouble();
-        return (to, path, truth) -> random.nextDouble() < honesty ? truth : words.get(random.nextInt(words.size()));
+        return (_, _, truth) -> random.nextDouble() < honesty ? truth : words.get(random.nextInt(words.size()));
     }
 
     @Test
@@ -94,7 +93,7 @@ class OralGeneralsTest {
     void oneTraitorOfThreeDividesTheLoyalOnes() {
         List<Bytes> obeyed = new ArrayList<>();
         for (Optional<Bytes> word : WORDS) {
-            Generals generals = Generals.of(3, 1, ATTACK, Set.of(3), (to, path, truth) -> word);
+            Generals generals = Generals.of(3, 1, ATTACK, Set.of(3), (_, _, _) -> word);
             Map<PeerId, Outcome<Bytes>> outcomes = generals.oral(1).run();
             assertThat(outcome(outcomes, generals.commander()).value()).contains(ATTACK);
             obeyed.add(outcome(outcomes, generals.peers().get(1)).value().orElseThrow());
@@ -106,7 +105,7 @@ class OralGeneralsTest {
     @Test
     void twoTraitorsOfSixDivideTheLoyalOnesAndTwoOfSevenDoNot() {
         for (int size : List.of(6, 7)) {
-            Generals generals = Generals.of(size, 1, ATTACK, Set.of(5, 6), (to, path, truth) -> Optional.of(RETREAT));
+            Generals generals = Generals.of(size, 1, ATTACK, Set.of(5, 6), (_, _, _) -> Optional.of(RETREAT));
             assertThat(generals.loyalLieutenants(generals.oral(2).run()))
                     .extracting(outcome -> outcome.value().orElseThrow())
                     .as("N = %d", size)
@@ -119,7 +118,7 @@ class OralGeneralsTest {
     void moreTraitorsThanRoundsWereMadeForDivideTheLoyalOnes() {
         int divided = 0;
         Choices choices = new Choices();
-        Generals generals = Generals.of(5, 1, ATTACK, Set.of(1, 5), (to, path, truth) -> choices.choose(WORDS));
+        Generals generals = Generals.of(5, 1, ATTACK, Set.of(1, 5), (_, _, _) -> choices.choose(WORDS));
         do {
             divided += generals.holdsIc1(generals.oral(1).run()) ? 0 : 1;
         } while (choices.nextRun());
@@ -135,12 +134,12 @@ class OralGeneralsTest {
                 1,
                 ATTACK,
                 Set.of(1),
-                (to, path, truth) -> Optional.of(to.equals(p2) || to.equals(PeerId.of("p3")) ? ATTACK : WAIT));
+                (to, _, _) -> Optional.of(to.equals(p2) || to.equals(PeerId.of("p3")) ? ATTACK : WAIT));
         assertThat(tie.loyalLieutenants(tie.oral(1).run()))
                 .extracting(outcome -> outcome.value().orElseThrow())
                 .hasSize(4)
                 .containsOnly(RETREAT);
-        Generals silence = Generals.of(4, 1, ATTACK, Set.of(1), (to, path, truth) -> Optional.empty());
+        Generals silence = Generals.of(4, 1, ATTACK, Set.of(1), (_, _, _) -> Optional.empty());
         assertThat(silence.loyalLieutenants(silence.oral(1).run()))
                 .extracting(outcome -> outcome.value().orElseThrow())
                 .hasSize(3)
@@ -188,11 +187,7 @@ class OralGeneralsTest {
         do {
             List<Optional<Bytes>> told = List.of(choices.choose(WORDS), choices.choose(WORDS), choices.choose(WORDS));
             Generals generals = Generals.of(
-                    4,
-                    1,
-                    ATTACK,
-                    Set.of(1),
-                    (to, path, truth) -> told.get(to.value().charAt(1) - '2'));
+                    4, 1, ATTACK, Set.of(1), (to, _, _) -> told.get(to.value().charAt(1) - '2'));
             List<Reach> reaches = generals.reaches(generals.oral(1).run()).toList();
             long most = WORDS.stream()
                     .filter(Optional::isPresent)
@@ -211,7 +206,7 @@ class OralGeneralsTest {
     @Test
     void withoutTraitorsAMissingOrderIsDetectedByItsReceiver() {
         Generals generals = Generals.of(
-                3, 1, ATTACK, Set.of(1), (to, path, truth) -> to.equals(PeerId.of("p2")) ? Optional.empty() : truth);
+                3, 1, ATTACK, Set.of(1), (to, _, truth) -> to.equals(PeerId.of("p2")) ? Optional.empty() : truth);
         Map<PeerId, Outcome<Bytes>> outcomes = generals.oral(0).run();
         assertThat(generals.reaches(outcomes)).containsExactly(Reach.THIS_PROCESS);
         assertThat(outcome(outcomes, PeerId.of("p2")).faulty()).hasSize(1);
@@ -221,7 +216,7 @@ class OralGeneralsTest {
     void messagesAreThoseOfTheFormula() {
         for (int traitors = 0; traitors <= 2; traitors++) {
             for (int size = 3 * traitors + 1; size <= 8; size++) {
-                LockStep<Bytes> steps = Generals.of(size, 1, ATTACK, Set.of(), (to, path, truth) -> truth)
+                LockStep<Bytes> steps = Generals.of(size, 1, ATTACK, Set.of(), (_, _, truth) -> truth)
                         .oral(traitors);
                 steps.run();
                 List<Integer> formula = new ArrayList<>();
@@ -359,7 +354,7 @@ class OralGeneralsTest {
 
     @Test
     void tooFewGeneralsAreRefused() {
-        try (var generals = new SimulatedAgreement<Bytes>(1, 6, member -> {
+        try (var generals = new SimulatedAgreement<Bytes>(1, 6, _ -> {
             throw new AssertionError("not started");
         })) {
             var node = generals.group.node(generals.peer(1));
@@ -370,7 +365,7 @@ class OralGeneralsTest {
                         .hasMessage(
                                 "oral messages with m = %d need N >= 3m+1 = %d, but the group has %d",
                                 size / 3, size + 1, size);
-                assertThatThrownBy(() -> Traitor.join(member, options(1, size / 3), (to, path, truth) -> truth))
+                assertThatThrownBy(() -> Traitor.join(member, options(1, size / 3), (_, _, truth) -> truth))
                         .isInstanceOf(IllegalArgumentException.class);
                 assertThatThrownBy(() -> ByzantineGenerals.join(member, options(9, 0)))
                         .isInstanceOf(IllegalArgumentException.class)

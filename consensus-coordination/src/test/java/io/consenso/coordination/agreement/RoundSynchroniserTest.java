@@ -39,7 +39,7 @@ class RoundSynchroniserTest {
     /** Returns the time of a correct wall clock at the start of a simulation. */
     private static long wallStart() {
         try (Simulation simulation = new Simulation(1)) {
-            return simulation.node(LockStep.peers(1).get(0)).host().wallMillis();
+            return simulation.node(LockStep.peers(1).getFirst()).host().wallMillis();
         }
     }
 

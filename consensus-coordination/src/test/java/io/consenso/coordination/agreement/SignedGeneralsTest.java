@@ -70,7 +70,7 @@ class SignedGeneralsTest {
 
     /** The commander gives any order or none. A lieutenant relays the truth, a forgery or nothing. */
     private static Lie any(Choices choices) {
-        return (to, path, truth) -> choices.choose(
+        return (_, path, truth) -> choices.choose(
                 path.size() == 1
                         ? Generals.WORDS
                         : List.of(
@@ -115,7 +115,7 @@ class SignedGeneralsTest {
                     1,
                     ATTACK,
                     traitors,
-                    (to, path, truth) -> random.nextInt(3) == 0
+                    (_, _, truth) -> random.nextInt(3) == 0
                             ? words.get(random.nextInt(4))
                             : random.nextBoolean() ? truth : Optional.empty());
             generals.check(generals.signed(3).run(), "seed " + seed);
@@ -135,7 +135,7 @@ class SignedGeneralsTest {
 
     @Test
     void twoSignedOrdersProveTheCommanderFaultyToEveryProcess() {
-        Lie twofold = (to, path, truth) -> Optional.of(to.equals(PeerId.of("p2")) ? ATTACK : WAIT);
+        Lie twofold = (to, _, _) -> Optional.of(to.equals(PeerId.of("p2")) ? ATTACK : WAIT);
         try (var generals = new SimulatedAgreement<>(
                         1,
                         3,
@@ -149,7 +149,7 @@ class SignedGeneralsTest {
             for (int i : List.of(2, 3)) {
                 Decision<Bytes> decision = generals.decision(i).orElseThrow();
                 assertThat(decision.value()).isEqualTo(RETREAT);
-                FaultyCommander report = decision.faultyCommanders().get(0);
+                FaultyCommander report = decision.faultyCommanders().getFirst();
                 assertThat(report.commander()).isEqualTo(PeerId.of("p1"));
                 assertThat(report.reach()).isEqualTo(Reach.EVERYONE);
                 assertThat(report.evidence()).extracting(SignedEvidence::order).containsExactlyInAnyOrder(ATTACK, WAIT);
@@ -172,7 +172,7 @@ class SignedGeneralsTest {
 
     @Test
     void aCommanderThatGivesNoOrderIsKnownToAll() {
-        Generals generals = Generals.of(4, 1, ATTACK, Set.of(1), (to, path, truth) -> Optional.empty());
+        Generals generals = Generals.of(4, 1, ATTACK, Set.of(1), (_, _, _) -> Optional.empty());
         Map<PeerId, Outcome<Bytes>> outcomes = generals.signed(1).run();
         assertThat(generals.reaches(outcomes)).hasSize(3).containsOnly(Reach.EVERYONE);
         assertThat(generals.loyalLieutenants(outcomes))
@@ -181,12 +181,12 @@ class SignedGeneralsTest {
 
     private static SignedMessageAlgorithm process(PeerId self) {
         return new SignedMessageAlgorithm(
-                "agreement", self, PEERS, PEERS.get(0), 2, RETREAT, signatures(self, "agreement"));
+                "agreement", self, PEERS, PEERS.getFirst(), 2, RETREAT, signatures(self, "agreement"));
     }
 
     private static Signatures signatures(PeerId self, String group) {
         // The simulated agreement creates the member; this test does not use the transport.
-        try (var simulated = new SimulatedAgreement<Bytes>(1, 1, member -> {
+        try (var simulated = new SimulatedAgreement<Bytes>(1, 1, _ -> {
             throw new AssertionError("not started");
         })) {
             var node = simulated.group.node(simulated.peer(1));
@@ -231,10 +231,16 @@ class SignedGeneralsTest {
     @Test
     void anOrderOfAnotherAgreementIsIgnored() {
         SignedMessageAlgorithm elsewhere = new SignedMessageAlgorithm(
-                "yesterday", PEERS.get(0), PEERS, PEERS.get(0), 2, RETREAT, signatures(PEERS.get(0), "yesterday"));
+                "yesterday",
+                PEERS.getFirst(),
+                PEERS,
+                PEERS.getFirst(),
+                2,
+                RETREAT,
+                signatures(PEERS.getFirst(), "yesterday"));
         SignedOrder old = elsewhere.endorse(ATTACK, List.of());
         SignedMessageAlgorithm p3 = process(PEERS.get(2));
-        p3.end(1, List.of(new Received(PEERS.get(0), old)));
+        p3.end(1, List.of(new Received(PEERS.getFirst(), old)));
         assertThat(p3.outcome().value()).contains(RETREAT);
     }
 
@@ -242,7 +248,7 @@ class SignedGeneralsTest {
     void messagesAreThoseOfTheFormula() {
         for (int size = 2; size <= 7; size++) {
             for (int traitors = 0; traitors <= size - 2; traitors++) {
-                LockStep<Bytes> steps = Generals.of(size, 1, ATTACK, Set.of(), (to, path, truth) -> truth)
+                LockStep<Bytes> steps = Generals.of(size, 1, ATTACK, Set.of(), (_, _, truth) -> truth)
                         .signed(traitors);
                 steps.run();
                 assertThat(steps.messagesByRound().stream()
@@ -258,8 +264,8 @@ class SignedGeneralsTest {
     void aTraitorWithManyOrdersDoesNotMakeItMoreThanTheBound() {
         int size = 6;
         Choices choices = new Choices();
-        Generals generals = Generals.of(
-                size, 1, ATTACK, Set.of(1), (to, path, truth) -> Optional.of(Bytes.ofUtf8(to + "'s order")));
+        Generals generals =
+                Generals.of(size, 1, ATTACK, Set.of(1), (to, _, _) -> Optional.of(Bytes.ofUtf8(to + "'s order")));
         LockStep<Bytes> steps = generals.signed(4);
         generals.check(steps.run(), choices);
         assertThat(steps.messagesByRound().stream().mapToInt(Integer::intValue).sum())
@@ -293,7 +299,7 @@ class SignedGeneralsTest {
             for (int i = 0; i < traitorsMax; i++) {
                 traitors.add(PeerId.of("p" + random.nextInt(1, size + 1)));
             }
-            Lie lie = (to, path, truth) ->
+            Lie lie = (_, _, truth) ->
                     random.nextInt(3) == 0 ? Optional.of(WAIT) : random.nextBoolean() ? truth : Optional.empty();
             Function<Member, Agreement<Bytes>> join = member -> {
                 RoundAlgorithm<Bytes> loyal = algorithm.apply(member, traitorsMax);
@@ -310,7 +316,7 @@ class SignedGeneralsTest {
 
     @Test
     void keysThatDoNotFitAndTooFewGeneralsAreRefused() {
-        try (var generals = new SimulatedAgreement<Bytes>(1, 1, member -> {
+        try (var generals = new SimulatedAgreement<Bytes>(1, 1, _ -> {
             throw new AssertionError("not started");
         })) {
             var node = generals.group.node(generals.peer(1));

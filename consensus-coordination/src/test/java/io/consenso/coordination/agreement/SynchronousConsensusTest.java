@@ -109,7 +109,7 @@ class SynchronousConsensusTest {
 
     @Test
     void tooFewProcessesAreRefused() {
-        try (var one = new SimulatedAgreement<Bytes>(1, 1, member -> {
+        try (var one = new SimulatedAgreement<Bytes>(1, 1, _ -> {
             throw new AssertionError("not started");
         })) {
             Member alone = member(one, 1);
@@ -242,7 +242,7 @@ class SynchronousConsensusTest {
                 consensus
                         .simulation
                         .network()
-                        .filter((from, to, name, frame) ->
+                        .filter((from, _, _, _) ->
                                 losing.contains(from) && random.nextBoolean() ? Verdict.DROP : Verdict.DELIVER);
                 proposeOwn(consensus);
                 consensus.run();

@@ -181,7 +181,7 @@ class BullyElectionTest extends ElectionContract {
     void slowMessagesMakeTwoLeadersWithoutAnyFailure() {
         ElectionGroup group = group(3);
         group.awaitAgreed(LIMIT);
-        group.simulation.network().filter((from, to, name, frame) -> {
+        group.simulation.network().filter((from, to, _, _) -> {
             group.simulation
                     .network()
                     .options(from, to, LinkOptions.reliable().withDelay(Duration.ofMillis(200), Duration.ofMillis(50)));

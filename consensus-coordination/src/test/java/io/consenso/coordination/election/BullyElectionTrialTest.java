@@ -48,7 +48,7 @@ class BullyElectionTrialTest {
         assertThat(group.leaders()).as("seed %s", seed).containsExactly(leadership.leader());
         if (!resign) {
             List<PeerId> up = group.up();
-            assertThat(leadership.leader()).as("seed %s", seed).isEqualTo(up.get(up.size() - 1));
+            assertThat(leadership.leader()).as("seed %s", seed).isEqualTo(up.getLast());
         }
         group.simulation.close();
     }

@@ -31,7 +31,7 @@ abstract class ElectionContract {
         Leadership first = group.awaitAgreed(LIMIT);
         var node = group.group.node(first.leader());
         Election leader = group.group.process(first.leader()).orElseThrow();
-        node.run(() -> leader.listen(known -> node.host().await(new CompletableFuture<>(), 2 * LIMIT.toNanos())));
+        node.run(() -> leader.listen(_ -> node.host().await(new CompletableFuture<>(), 2 * LIMIT.toNanos())));
         group.simulation.run(LIMIT);
         assertThat(group.agreed()).contains(first);
         group.simulation.close();

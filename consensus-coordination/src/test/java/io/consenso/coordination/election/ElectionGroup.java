@@ -47,7 +47,7 @@ final class ElectionGroup {
                 (node, peers) -> join.apply(new Member(GROUP, node.peer(), peers, node.transport(), node.host())));
         RandomGenerator delays = simulation.random("delays");
         SimulatedNetwork network = simulation.network();
-        network.filter((from, to, name, frame) -> {
+        network.filter((from, to, _, frame) -> {
             framesByName.merge(nameOf(frame), 1, Integer::sum);
             // Applies to the next frame on this link.
             Duration delay = Duration.ofNanos(delays.nextLong(50_000, DELAY_MAX.toNanos()));
@@ -155,7 +155,7 @@ final class ElectionGroup {
                 group.restart(peer);
             } else if (resign && random.nextInt(4) == 0) {
                 // The call fails if the process crashes first.
-                var unused = group.call(peer, Election::stepDown);
+                var _ = group.call(peer, Election::stepDown);
             } else if (up().size() > 1) {
                 group.crash(peer);
                 if (random.nextBoolean()) {
@@ -186,7 +186,7 @@ final class ElectionGroup {
         try {
             codec.decode(frame);
             return false;
-        } catch (MalformedFrameException e) {
+        } catch (MalformedFrameException _) {
             return true;
         }
     }

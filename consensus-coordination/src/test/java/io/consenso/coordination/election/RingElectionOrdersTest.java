@@ -139,7 +139,7 @@ class RingElectionOrdersTest {
     }
 
     private static void checkEnd(Ring ring) {
-        PeerId largest = ring.peers.get(ring.peers.size() - 1);
+        PeerId largest = ring.peers.getLast();
         for (RingElectionProcess process : ring.processes) {
             assertThat(process.leadership().orElseThrow().leader())
                     .as("%s", ring.steps)

@@ -153,7 +153,7 @@ class CentralServerMutexTest {
     void aListenerThatThrowsDoesNotStopTheMutex() {
         MutexGroup group = group();
         List<MutexGrant> lost = new ArrayList<>();
-        group.mutex(2).listen(grant -> {
+        group.mutex(2).listen(_ -> {
             throw new IllegalStateException("a listener");
         });
         group.mutex(2).listen(lost::add);
@@ -343,8 +343,7 @@ class CentralServerMutexTest {
 
     @Test
     void safeLiveAndFairUnderCrashesOfServerAndMembers() {
-        new MutexTrial((member, size) -> CentralServerMutex.join(member, OPTIONS), true, 0, Duration.ofSeconds(6))
-                .run();
+        new MutexTrial((member, _) -> CentralServerMutex.join(member, OPTIONS), true, 0, Duration.ofSeconds(6)).run();
     }
 
     @Test
@@ -366,10 +365,9 @@ class CentralServerMutexTest {
         MutexGrant first = group.enter(2, "r");
         simulation
                 .network()
-                .filter((from, to, name, frame) ->
-                        CentralServerMutex.describe(frame).equals("Recover")
-                                ? FrameFilter.Verdict.DROP
-                                : FrameFilter.Verdict.DELIVER);
+                .filter((_, _, _, frame) -> CentralServerMutex.describe(frame).equals("Recover")
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
         group.node(1).crash();
         group.node(1).restart();
         MutexGrant second = group.enter(3, "r");

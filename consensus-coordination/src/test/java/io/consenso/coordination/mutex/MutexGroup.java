@@ -96,7 +96,7 @@ final class MutexGroup {
     /** Releases the grant after this time. */
     void releaseAfter(Duration duration, int number, MutexGrant grant) {
         simulation.after(duration, () -> {
-            CompletableFuture<Void> unused = release(number, grant);
+            CompletableFuture<Void> _ = release(number, grant);
         });
     }
 
@@ -122,7 +122,7 @@ final class MutexGroup {
         MutexGrant held = enter(holder, "r");
         List<Boolean> nextWasGranted = new ArrayList<>();
         CompletableFuture<MutexGrant> next = acquire(waiting, "r");
-        mutex(holder).listen(lost -> nextWasGranted.add(next.isDone()));
+        mutex(holder).listen(_ -> nextWasGranted.add(next.isDone()));
         run(Duration.ofMillis(190));
         assertThat(next).isNotDone();
         assertThat(mutex(holder).holds(held)).isTrue();
@@ -168,7 +168,7 @@ final class MutexGroup {
     /** Returns the exception of the future. */
     static Throwable failure(CompletableFuture<?> future) {
         assertThat(future).isCompletedExceptionally();
-        return future.handle((value, thrown) ->
+        return future.handle((_, thrown) ->
                         thrown instanceof CompletionException e && e.getCause() != null ? e.getCause() : thrown)
                 .join();
     }

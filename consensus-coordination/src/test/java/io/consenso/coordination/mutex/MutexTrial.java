@@ -77,7 +77,7 @@ record MutexTrial(
         String resource = RESOURCES.get(random.nextInt(RESOURCES.size()));
         Duration deadline = random.nextInt(4) == 0 ? millis(random.nextLong(100)) : MutexGroup.LONG;
         Duration hold = millis(random.nextInt(8) == 0 ? 1_000 : random.nextLong(40));
-        CompletableFuture<Void> unused =
+        CompletableFuture<Void> _ =
                 group.acquire(number, resource, deadline).thenAccept(grant -> group.releaseAfter(hold, number, grant));
     }
 
@@ -95,7 +95,7 @@ record MutexTrial(
             for (String resource : RESOURCES) {
                 CompletableFuture<MutexGrant> grant = group.acquire(who, resource);
                 grants.add(grant);
-                CompletableFuture<Void> unused = grant.thenAccept(held -> group.releaseAfter(millis(1), who, held));
+                CompletableFuture<Void> _ = grant.thenAccept(held -> group.releaseAfter(millis(1), who, held));
             }
         }
         assertThat(group.simulation.runUntil(() -> grants.stream().allMatch(CompletableFuture::isDone), answerWithin))

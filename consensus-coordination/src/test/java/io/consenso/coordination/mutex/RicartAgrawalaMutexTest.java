@@ -261,13 +261,12 @@ class RicartAgrawalaMutexTest {
 
     @Test
     void safeLiveAndFairUnderCrashesThatAreMended() {
-        new MutexTrial((member, size) -> RicartAgrawalaMutex.join(member, OPTIONS), true, 0, Duration.ofSeconds(8))
-                .run();
+        new MutexTrial((member, _) -> RicartAgrawalaMutex.join(member, OPTIONS), true, 0, Duration.ofSeconds(8)).run();
     }
 
     @Test
     void safeLiveAndFairWithAPerfectDetector() {
-        new MutexTrial((member, size) -> RicartAgrawalaMutex.join(member, detecting()), true, 0, Duration.ofSeconds(8))
+        new MutexTrial((member, _) -> RicartAgrawalaMutex.join(member, detecting()), true, 0, Duration.ofSeconds(8))
                 .run();
     }
 

@@ -46,7 +46,7 @@ class TokenRingMutexTest {
     /** Returns the epochs of all tokens that are passed on during this time. */
     private Set<String> tokensPassed(Duration duration) {
         Set<String> tokens = new TreeSet<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             String text = TokenRingMutex.describe(frame);
             if (text.startsWith("Token")) {
                 tokens.add(text.substring(0, text.indexOf(" sequence")));
@@ -62,7 +62,7 @@ class TokenRingMutexTest {
     void theTokenGoesFromEachToTheNextAndFromTheLastToTheFirst() {
         MutexGroup group = group(4);
         List<String> steps = new ArrayList<>();
-        simulation.network().filter((from, to, name, frame) -> {
+        simulation.network().filter((from, to, _, frame) -> {
             if (TokenRingMutex.describe(frame).startsWith("Token")) {
                 steps.add(from + " " + to);
             }
@@ -91,7 +91,7 @@ class TokenRingMutexTest {
     }
 
     private static void enterAgainAndAgain(MutexGroup group, int number) {
-        CompletableFuture<Void> unused = group.acquire(number, "r").thenAccept(grant -> {
+        CompletableFuture<Void> _ = group.acquire(number, "r").thenAccept(grant -> {
             group.releaseAfter(Duration.ofMillis(1), number, grant);
             group.simulation.after(Duration.ofMillis(1), () -> enterAgainAndAgain(group, number));
         });
@@ -185,7 +185,7 @@ class TokenRingMutexTest {
         group.group.await(next, Duration.ofMillis(2 * 30 + 20));
         group.leave(4, next.join());
         List<String> receivers = new ArrayList<>();
-        simulation.network().filter((from, to, name, frame) -> {
+        simulation.network().filter((_, to, _, frame) -> {
             receivers.add(TokenRingMutex.describe(frame).replaceAll(" .*", "") + " " + to);
             return FrameFilter.Verdict.DELIVER;
         });
@@ -255,7 +255,7 @@ class TokenRingMutexTest {
         assertThat(grants).isEmpty();
         process.receive(6, p1, new TokenRingMessage.Token(52, 7, 12, 1, 0));
         assertThat(grants).containsExactly(new MutexGrant("r", PeerId.of("p2"), FencingToken.of(12, 1)));
-        process.release(7, grants.get(0));
+        process.release(7, grants.getFirst());
         process.acquire(8, new Request(2, "r", 1_000_000));
         assertThat(process.receive(9, p1, new TokenRingMessage.Token(52, 7, 12, 1, 0)))
                 .as("the same once more")
@@ -336,10 +336,9 @@ class TokenRingMutexTest {
                 .hasMessageStartingWith("the token was here ");
         group.simulation
                 .network()
-                .filter((from, to, name, frame) ->
-                        TokenRingMutex.describe(frame).startsWith("Election")
-                                ? FrameFilter.Verdict.DROP
-                                : FrameFilter.Verdict.DELIVER);
+                .filter((_, _, _, frame) -> TokenRingMutex.describe(frame).startsWith("Election")
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
         group.simulation.network().isolate(group.peer(2));
         group.node(2).crash();
         CompletableFuture<MutexGrant> lost = group.acquire(3, "r", ROUND_OF_FOUR);
@@ -357,9 +356,9 @@ class TokenRingMutexTest {
     void callbacksThatBlockDoNotStopTheToken() {
         MutexGroup group = group(3);
         Runnable block = () -> group.node(1).host().await(new CompletableFuture<>(), MutexGroup.LONG.toNanos());
-        group.mutex(1).listen(lost -> block.run());
+        group.mutex(1).listen(_ -> block.run());
         group.node(1).run(() -> {
-            var unused = group.mutex(1).acquire("r", MutexGroup.LONG).thenRun(block);
+            var _ = group.mutex(1).acquire("r", MutexGroup.LONG).thenRun(block);
         });
         group.run(Duration.ofSeconds(2));
         CompletableFuture<MutexGrant> next = group.acquire(1, "r");
@@ -370,14 +369,14 @@ class TokenRingMutexTest {
 
     @Test
     void safeLiveAndFairUnderCrashes() {
-        new MutexTrial((member, size) -> TokenRingMutex.join(member, OPTIONS), true, 1, Duration.ofSeconds(8)).run();
+        new MutexTrial((member, _) -> TokenRingMutex.join(member, OPTIONS), true, 1, Duration.ofSeconds(8)).run();
     }
 
     @Test
     void safeAndLiveAlsoWhenMembersStartElectionsForNothing() {
         TokenRingOptions impatient = OPTIONS.withHoldMax(Duration.ofMillis(1));
         new MutexTrial(
-                        (member, size) -> TokenRingMutex.join(
+                        (member, _) -> TokenRingMutex.join(
                                 member, member.self().equals(PeerId.of("p1")) ? impatient : OPTIONS),
                         true,
                         1,

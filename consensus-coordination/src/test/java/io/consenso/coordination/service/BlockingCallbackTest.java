@@ -57,7 +57,7 @@ class BlockingCallbackTest {
     }
 
     private void blockAfter(CompletableFuture<?> future) {
-        var unused = future.whenComplete((value, failure) -> block());
+        var _ = future.whenComplete((_, _) -> block());
     }
 
     private Grant lock(String name) {
@@ -88,7 +88,7 @@ class BlockingCallbackTest {
     private void put(int from, int to, Bytes value) {
         for (int key = from; key < to; key++) {
             String name = String.valueOf(key);
-            var unused = log.ask(() -> client.map("map").put(name, value));
+            var _ = log.ask(() -> client.map("map").put(name, value));
         }
     }
 
@@ -96,7 +96,7 @@ class BlockingCallbackTest {
     void noKindOfCallbackDelaysTheKeepAlives() {
         Grant held = lock("held");
         Grant released = lock("released");
-        watch(key -> block());
+        watch(_ -> block());
         log.run(() -> {
             blockAfter(client.lock("x").acquire(LONG));
             blockAfter(client.lock("held").tryAcquire(LONG));
@@ -105,7 +105,7 @@ class BlockingCallbackTest {
             blockAfter(client.barrier("x", 1).await(LONG));
             blockAfter(client.map("map").put("key", Bytes.EMPTY));
             blockAfter(released.release());
-            client.leaderLatch("boss").listen(leader -> block());
+            client.leaderLatch("boss").listen(_ -> block());
             blockAfter(client.leaderLatch("boss").resign());
         });
         log.runLeases(3);
@@ -119,16 +119,16 @@ class BlockingCallbackTest {
         LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
         List<Boolean> leads = new ArrayList<>();
         log.run(() -> {
-            latch.listen(leader -> block());
+            latch.listen(_ -> block());
             latch.listen(leader -> leads.add(leader.isPresent()));
             latch.campaign();
-            IntStream.range(0, 50).forEach(i -> blockAfter(held.lost()));
+            IntStream.range(0, 50).forEach(_ -> blockAfter(held.lost()));
         });
         CompletableFuture<Void> lost = log.ask(held::lost);
-        log.run(() -> IntStream.range(0, 50).forEach(i -> blockAfter(held.lost())));
+        log.run(() -> IntStream.range(0, 50).forEach(_ -> blockAfter(held.lost())));
         log.runLeases(0.1);
 
-        log.isRefused = command -> true;
+        log.isRefused = _ -> true;
         CompletableFuture<Grant> late = log.ask(() -> client.lock("other").acquire(OneLog.LEASE));
         log.runLeases(1.15);
         assertThat(blocked).isEqualTo(101);
@@ -144,8 +144,8 @@ class BlockingCallbackTest {
         List<Boolean> leads = campaign();
         CompletableFuture<Void> revoked = log.ask(() -> held.lost().thenRun(() -> {}));
         CompletableFuture<Grant> late = log.ask(() -> client.lock("held").acquire(OneLog.LEASE));
-        log.run(() -> IntStream.range(0, 300).forEach(i -> {
-            var unused = client.counter("counter").add(1).thenRun(() -> {
+        log.run(() -> IntStream.range(0, 300).forEach(_ -> {
+            var _ = client.counter("counter").add(1).thenRun(() -> {
                 blocked++;
                 log.block(OneLog.LEASE.multipliedBy(3));
             });
@@ -164,12 +164,12 @@ class BlockingCallbackTest {
                 .allSatisfy(refused ->
                         assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("256 callbacks"));
 
-        log.isRefused = command -> true;
+        log.isRefused = _ -> true;
         log.runLeases(1.1);
         assertThat(revoked).isDone();
         assertThat(leads).containsExactly(false, true, false);
 
-        log.isRefused = command -> false;
+        log.isRefused = _ -> false;
         log.runLeases(2);
         assertThat(blocked).isEqualTo(300);
         assertThat(client.health().isReady()).isTrue();
@@ -179,8 +179,8 @@ class BlockingCallbackTest {
     @Test
     @Tag("long")
     void requestsAreTakenAgainAlthoughTheLastCallbackStillBlocks() {
-        log.run(() -> IntStream.range(0, 255).forEach(i -> {
-            var unused = client.counter("counter").add(1).thenRun(() -> log.block(OneLog.LEASE));
+        log.run(() -> IntStream.range(0, 255).forEach(_ -> {
+            var _ = client.counter("counter").add(1).thenRun(() -> log.block(OneLog.LEASE));
         }));
         log.run(() -> blockAfter(client.counter("counter").add(1)));
         CompletableFuture<Long> behind =
@@ -197,8 +197,8 @@ class BlockingCallbackTest {
     @Test
     void theListenerOfALatchPassesTheBacklogOfFuturesWhoseCallbacksAreShort() {
         List<Boolean> leads = campaign();
-        log.run(() -> IntStream.range(0, 500).forEach(i -> {
-            var unused = client.counter("counter").add(1).thenRun(() -> log.block(Duration.ofMillis(1)));
+        log.run(() -> IntStream.range(0, 500).forEach(_ -> {
+            var _ = client.counter("counter").add(1).thenRun(() -> log.block(Duration.ofMillis(1)));
         }));
         log.simulation.run(Duration.ofMillis(10));
         log.run(client::close);
@@ -227,8 +227,8 @@ class BlockingCallbackTest {
     @Test
     void aDeadlinePassesTheBacklogOfWatchersWhoseCallsAreShort() {
         lock("held");
-        watch(key -> log.block(Duration.ofMillis(1)));
-        watch(key -> log.block(Duration.ofMillis(1)));
+        watch(_ -> log.block(Duration.ofMillis(1)));
+        watch(_ -> log.block(Duration.ofMillis(1)));
         put(0, 500, Bytes.EMPTY);
         CompletableFuture<Grant> late = log.ask(() -> client.lock("held").acquire(Duration.ofMillis(50)));
         log.simulation.run(Duration.ofMillis(400));
@@ -240,13 +240,13 @@ class BlockingCallbackTest {
         lock("held");
         List<Integer> order = new ArrayList<>();
         log.run(() -> IntStream.range(0, 900).forEach(i -> {
-            var unused = client.counter("counter").add(1).thenRun(() -> {
+            var _ = client.counter("counter").add(1).thenRun(() -> {
                 log.block(Duration.ofMillis(1));
                 order.add(i);
             });
         }));
         CompletableFuture<Boolean> hasFailed = log.ask(
-                () -> client.lock("held").acquire(Duration.ofMillis(50)).handle((grant, failure) -> failure != null));
+                () -> client.lock("held").acquire(Duration.ofMillis(50)).handle((_, failure) -> failure != null));
         CompletableFuture<Grant> free = log.ask(() -> client.lock("free").acquire(Duration.ofMillis(50)));
 
         log.simulation.run(Duration.ofMillis(350));
@@ -260,8 +260,8 @@ class BlockingCallbackTest {
     void aLossPassesTheBacklogOfFuturesWhoseCallbacksAreShort() {
         Grant held = lock("held");
         CompletableFuture<Void> lost = log.ask(held::lost);
-        log.run(() -> IntStream.range(0, 500).forEach(i -> {
-            var unused = client.counter("counter").add(1).thenRun(() -> log.block(Duration.ofMillis(1)));
+        log.run(() -> IntStream.range(0, 500).forEach(_ -> {
+            var _ = client.counter("counter").add(1).thenRun(() -> log.block(Duration.ofMillis(1)));
         }));
         log.simulation.run(Duration.ofMillis(10));
         log.run(client::close);
@@ -302,7 +302,7 @@ class BlockingCallbackTest {
     @Test
     void aClientWithoutAGroupSaysSoOnceUntilItAnswers() {
         lock("two\nlines");
-        log.isRefused = command -> true;
+        log.isRefused = _ -> true;
         log.run(() -> client.leaderLatch("boss").campaign());
         log.runLeases(3);
         assertThat(logged("has lost 'two\\nlines'")).hasSize(1);
@@ -310,7 +310,7 @@ class BlockingCallbackTest {
         assertThat(client.health().problem().orElseThrow()).contains("refused by the test");
         assertThat(client.health().isLive()).isTrue();
 
-        log.isRefused = command -> false;
+        log.isRefused = _ -> false;
         log.runLeases(1);
         assertThat(client.health().isReady()).isTrue();
     }
@@ -324,7 +324,7 @@ class BlockingCallbackTest {
         log.runLeases(2);
         assertThat(logged("is no candidate for 'boss'")).hasSize(1);
 
-        log.isRefused = command -> false;
+        log.isRefused = _ -> false;
         log.runLeases(1);
         assertThat(log.ask(latch::leadership)).isPresent();
     }
@@ -345,7 +345,7 @@ class BlockingCallbackTest {
 
         log.await(resigning::resign);
         assertThat(client.health().problem().orElseThrow()).contains("'boss'");
-        log.isRefused = command -> false;
+        log.isRefused = _ -> false;
         log.runLeases(1);
         assertThat(client.health().isReady()).isTrue();
     }

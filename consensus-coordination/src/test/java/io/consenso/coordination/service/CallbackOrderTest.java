@@ -36,7 +36,7 @@ class CallbackOrderTest {
     @ParameterizedTest
     @CsvSource({"1, 400", "20, 30", "90, 8"})
     void watchersTakeTurnsHoweverLongTheirBacklogIs(int millis, int count) {
-        change(count, number -> ofMillis(millis));
+        change(count, _ -> ofMillis(millis));
         log.simulation.run(ofSeconds(1));
         assertThat(overlaps).isZero();
         assertThat(order).hasSize(count).isSorted();
@@ -57,7 +57,7 @@ class CallbackOrderTest {
     @ParameterizedTest
     @ValueSource(ints = {110, 150, 300})
     void watchersThatStaySlowDoNotHoldUpOtherCallbacks(int millis) {
-        change(100, number -> ofMillis(millis));
+        change(100, _ -> ofMillis(millis));
         log.simulation.run(ofMillis(500));
         CompletableFuture<Void> called =
                 log.ask(() -> client.counter("counter").add(1).thenRun(() -> {}));
@@ -68,9 +68,9 @@ class CallbackOrderTest {
     @Test
     void watchersTakeTurnsBehindACallbackThatNeverReturns() {
         log.run(() -> {
-            var unused = client.counter("counter").add(1).thenRun(() -> log.block(ofHours(1)));
+            var _ = client.counter("counter").add(1).thenRun(() -> log.block(ofHours(1)));
         });
-        change(50, number -> ofMillis(10));
+        change(50, _ -> ofMillis(10));
         log.simulation.run(ofSeconds(1));
         assertThat(overlaps).isZero();
         assertThat(order).hasSize(50).isSorted();
@@ -80,8 +80,8 @@ class CallbackOrderTest {
     void aNewLeaderHearsOfEarlierChangesFirst() {
         LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
         List<Integer> heardBefore = new ArrayList<>();
-        log.run(() -> latch.listen(leader -> leader.ifPresent(known -> heardBefore.add(order.size()))));
-        change(50, number -> ofMillis(10));
+        log.run(() -> latch.listen(leader -> leader.ifPresent(_ -> heardBefore.add(order.size()))));
+        change(50, _ -> ofMillis(10));
         log.simulation.run(ofMillis(5));
         log.run(latch::campaign);
         log.simulation.run(ofSeconds(1));
@@ -93,7 +93,7 @@ class CallbackOrderTest {
         LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
         List<Boolean> leads = new ArrayList<>();
         log.run(() -> latch.listen(leader -> call(-1, Duration.ZERO, () -> leads.add(leader.isPresent()))));
-        change(100, number -> ofMillis(20));
+        change(100, _ -> ofMillis(20));
         log.run(latch::campaign);
         log.simulation.run(ofMillis(20));
         log.run(client::close);
@@ -106,7 +106,7 @@ class CallbackOrderTest {
     void callbacksOfLossesDoNotAddUp() {
         Grant held = log.await(() -> client.lock("held").acquire(ofSeconds(1)));
         log.run(() -> IntStream.range(0, 30).forEach(i -> {
-            var unused = held.lost().thenRun(() -> call(i, ofMillis(90), () -> {}));
+            var _ = held.lost().thenRun(() -> call(i, ofMillis(90), () -> {}));
         }));
         CompletableFuture<Void> closed = log.ask(client::closeAsync);
         log.simulation.run(ofMillis(500));
@@ -130,7 +130,7 @@ class CallbackOrderTest {
             }));
         }
         log.run(() -> IntStream.range(0, count).forEach(i -> {
-            var unused = map.put(String.valueOf(i % 2), Bytes.ofLong(i));
+            var _ = map.put(String.valueOf(i % 2), Bytes.ofLong(i));
         }));
     }
 

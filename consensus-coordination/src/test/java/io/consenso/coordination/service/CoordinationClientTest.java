@@ -71,12 +71,12 @@ class CoordinationClientTest {
             Coordination client = log.open("a");
             LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
             List<Boolean> interrupts = new ArrayList<>();
-            log.run(() -> latch.listen(leader -> {
+            log.run(() -> latch.listen(_ -> {
                 Thread.currentThread().interrupt();
                 CoordinationClientTest.<RuntimeException>throwUndeclared(new InterruptedException());
             }));
             log.run(() ->
-                    latch.listen(leader -> interrupts.add(Thread.currentThread().isInterrupted())));
+                    latch.listen(_ -> interrupts.add(Thread.currentThread().isInterrupted())));
             log.run(latch::campaign);
             log.runLeases(1);
             assertThat(interrupts).containsExactly(false, false);
@@ -103,7 +103,7 @@ class CoordinationClientTest {
             Grant grant = log.await(() -> first.lock("x").acquire(LONG));
             log.isRefused = CoordinationCommand::hasLeave;
             log.await(first::closeAsync);
-            log.isRefused = command -> false;
+            log.isRefused = _ -> false;
             assertThat(log.ask(grant::isHeld)).isFalse();
             Coordination second = log.open("a");
             log.await(() -> second.lock("y").acquire(LONG));
@@ -139,7 +139,7 @@ class CoordinationClientTest {
             log.runLeases(1);
             assertThat(log.ask(mine::current)).isPresent();
             log.run(() -> {
-                CompletableFuture<Void> unused = mine.stepDown();
+                CompletableFuture<Void> _ = mine.stepDown();
                 mine.close();
             });
             log.runLeases(1);
@@ -161,7 +161,7 @@ class CoordinationClientTest {
             Optional<LeaderLatch.Leader> leader = log.ask(leads::leader);
             assertThat(leader).isPresent();
             assertThat(log.ask(observes::leader)).isEqualTo(leader);
-            log.isRefused = command -> true;
+            log.isRefused = _ -> true;
             log.runLeases(1.1);
             assertThat(log.ask(leads::leader)).isEmpty();
             assertThat(log.ask(observes::leader)).isEmpty();
@@ -210,7 +210,7 @@ class CoordinationClientTest {
     void requestsGivenUpInAnOutageLeaveOneCommandToRepeat() {
         try (OneLog log = new OneLog()) {
             Coordination client = log.open("a");
-            log.isRefused = command -> true;
+            log.isRefused = _ -> true;
             List<CompletableFuture<Grant>> attempts = new ArrayList<>();
             log.run(() -> {
                 for (int i = 0; i < 1_000; i++) {
@@ -222,7 +222,7 @@ class CoordinationClientTest {
             long before = log.proposals;
             log.runLeases(1);
             assertThat(log.proposals - before).isLessThan(20);
-            log.isRefused = command -> false;
+            log.isRefused = _ -> false;
             log.runLeases(1);
             before = log.proposals;
             log.runLeases(1);
@@ -235,7 +235,7 @@ class CoordinationClientTest {
         try (OneLog log = new OneLog()) {
             Coordination client = log.open("a");
             Grant grant = log.await(() -> client.lock("x").acquire(LONG));
-            log.isRefused = command -> true;
+            log.isRefused = _ -> true;
             CompletableFuture<Void> released = log.ask(grant::release);
             log.runLeases(0.5);
             assertThat(released).isNotDone();
@@ -265,7 +265,7 @@ class CoordinationClientTest {
                 // This is what orTimeout does.
                 timedOut.completeExceptionally(new java.util.concurrent.TimeoutException());
             });
-            log.isRefused = command -> false;
+            log.isRefused = _ -> false;
             log.await(grant::release);
             log.runLeases(1);
             assertThat(owner(log, QueueKind.LOCK, "x")).isEmpty();
@@ -331,8 +331,8 @@ class CoordinationClientTest {
             Grant grant = log.await(() -> client.lock("x").acquire(LONG));
             CompletableFuture<Grant> acquired = new CompletableFuture<>();
             List<CompletableFuture<Long>> tried = new ArrayList<>();
-            tried.add(client.client().derive(acquired, (granted, failure) -> {
-                tried.get(0).cancel(false);
+            tried.add(client.client().derive(acquired, (_, _) -> {
+                tried.getFirst().cancel(false);
                 return 0L;
             }));
             log.run(() -> acquired.complete(grant));
@@ -348,7 +348,7 @@ class CoordinationClientTest {
             Coordination client = log.open("a");
             ReplicatedMutex mutex = new ReplicatedMutex(client, PeerId.of("a"));
             CompletableFuture<MutexGrant> acquired = log.ask(() -> mutex.acquire("x", LONG));
-            CompletableFuture<MutexGrant> unused = acquired.whenComplete((grant, failure) -> log.runLeases(0.1));
+            CompletableFuture<MutexGrant> _ = acquired.whenComplete((_, _) -> log.runLeases(0.1));
             assertThat(acquired.cancel(false)).isTrue();
             log.runLeases(0.1);
             assertThat(owner(log, QueueKind.LOCK, "x")).isEmpty();
@@ -362,9 +362,9 @@ class CoordinationClientTest {
             Coordination client = log.open("a");
             Grant grant = log.await(() -> client.lock("x").acquire(LONG));
             for (int i = 0; i < 10; i++) {
-                log.isRefused = command -> true;
+                log.isRefused = _ -> true;
                 log.runLeases(0.6);
-                log.isRefused = command -> false;
+                log.isRefused = _ -> false;
                 log.runLeases(0.02);
                 assertThat(log.ask(grant::isHeld)).isTrue();
             }
@@ -392,7 +392,7 @@ class CoordinationClientTest {
             Grant grant = log.await(() -> client.lock("x").acquire(LONG));
             log.isRefused = CoordinationCommand::hasKeepAlive;
             log.runLeases(0.8);
-            log.isRefused = command -> false;
+            log.isRefused = _ -> false;
             log.runLeases(0.5);
             assertThat(log.ask(grant::isHeld)).isTrue();
         }
@@ -453,7 +453,7 @@ class CoordinationClientTest {
             log.answerDelay = Duration.ofMillis(20);
             CompletableFuture<Grant> waits = log.ask(() -> b.lock("x").acquire(LONG));
             log.simulation.run(Duration.ofMillis(5));
-            RequestId gone = RequestId.of(sent.get(0).getRequest());
+            RequestId gone = RequestId.of(sent.getFirst().getRequest());
             log.run(() -> log.jumpOver(Commands.leave(gone.client(), QueueKind.LOCK, "x", gone.number())));
             log.runLeases(0.1);
             log.await(grant::release);
@@ -480,7 +480,7 @@ class CoordinationClientTest {
                 Commands.expire(copy.getClient(), Long.MAX_VALUE),
                 Commands.enter(7, QueueKind.LOCK, "x", 1, 1, 1),
                 copy));
-        log.isRefused = command -> false;
+        log.isRefused = _ -> false;
         log.runLeases(0.1);
     }
 
@@ -490,11 +490,11 @@ class CoordinationClientTest {
             FencedLock lock = log.open("a").lock("x");
             List<CompletableFuture<Grant>> waits = new ArrayList<>();
             queueSecondCopy(log, grantFirstCopy(log, () -> waits.add(lock.acquire(LONG))));
-            assertThat(waits.get(0)).isNotDone();
+            assertThat(waits.getFirst()).isNotDone();
 
             log.runLeases(2);
 
-            assertThat(waits.get(0)).isCompleted();
+            assertThat(waits.getFirst()).isCompleted();
         }
     }
 
@@ -507,7 +507,7 @@ class CoordinationClientTest {
             List<CompletableFuture<Grant>> waits = new ArrayList<>();
             CoordinationCommand copy =
                     grantFirstCopy(log, () -> waits.add(client.lock("x").acquire(LONG)));
-            Grant grant = log.await(() -> waits.get(0));
+            Grant grant = log.await(() -> waits.getFirst());
 
             queueSecondCopy(log, copy);
 
@@ -538,8 +538,8 @@ class CoordinationClientTest {
             log.await(() -> client.readWriteLock(name).write().acquire(LONG));
             log.proposals = 0;
 
-            var unused = log.ask(() -> client.lock(name).acquire(LONG));
-            var unusedToo = log.ask(() -> client.readWriteLock(name).read().acquire(LONG));
+            var _ = log.ask(() -> client.lock(name).acquire(LONG));
+            var _ = log.ask(() -> client.readWriteLock(name).read().acquire(LONG));
             log.runLeases(0.1);
 
             assertThat(log.proposals).isEqualTo(2);
@@ -593,12 +593,12 @@ class CoordinationClientTest {
         try (OneLog log = new OneLog()) {
             Coordination client = log.open("a");
             log.run(() -> {
-                CompletableFuture<Long> unused = client.barrier("x", 2).await(LONG);
+                CompletableFuture<Long> _ = client.barrier("x", 2).await(LONG);
             });
             log.runLeases(0.1);
             CompletableFuture<Long> party = log.ask(() -> client.barrier("y", 2).await(Duration.ofSeconds(1)));
             log.simulation.run(Duration.ofMillis(500));
-            log.isRefused = command -> true;
+            log.isRefused = _ -> true;
             log.runLeases(2);
             assertThat(party).isCompletedExceptionally();
             assertThatThrownBy(party::join).hasCauseInstanceOf(ConsensusException.OutcomeUnknown.class);
@@ -613,7 +613,7 @@ class CoordinationClientTest {
             CompletableFuture<Grant> waits = log.ask(() -> client.lock("x").acquire(LONG));
             log.runLeases(0.1);
             log.refusal = new ConsensusException.Halted("stopped by the test");
-            log.isRefused = command -> true;
+            log.isRefused = _ -> true;
             log.runLeases(1);
             assertThatThrownBy(waits::join).hasCauseInstanceOf(ConsensusException.Halted.class);
         }

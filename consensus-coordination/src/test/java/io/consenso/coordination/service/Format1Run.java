@@ -44,7 +44,7 @@ record Format1Run(
             if (line.startsWith("run ")) {
                 runs.add(new Format1Run(line, new ArrayList<>(), new TreeMap<>(), new TreeMap<>()));
             } else {
-                runs.get(runs.size() - 1).add(line);
+                runs.getLast().add(line);
             }
         });
         return runs;

@@ -82,7 +82,7 @@ class Format1Test {
             run.entries().subList(start, run.entries().size()).forEach(entry -> entry.accept(machine));
             outcomes.add(continueWithNewClients(machine, run.entries().size()));
         }
-        assertThat(outcomes).as("%s. Coordination, %s", PROMISE, run).containsOnly(outcomes.get(0));
+        assertThat(outcomes).as("%s. Coordination, %s", PROMISE, run).containsOnly(outcomes.getFirst());
     }
 
     /** Asks for locks, ends the old sessions and expires leases. Returns the snapshot after each step. */
@@ -141,7 +141,7 @@ class Format1Test {
                     .mapToLong(LeaseHolderState::getTtlMillis)
                     .sum();
             List<StateItem> items = items(log.machine);
-            long sequence = items.get(items.size() - 1).getEnd().getSequence();
+            long sequence = items.getLast().getEnd().getSequence();
 
             Coordination client = log.open("new");
             CompletableFuture<Grant> next = log.ask(() -> client.lock("a").acquire(Duration.ofHours(1)));

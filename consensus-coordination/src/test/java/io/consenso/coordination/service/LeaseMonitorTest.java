@@ -51,7 +51,7 @@ class LeaseMonitorTest {
 
     private CompletableFuture<Bytes> propose(Bytes expiry) {
         expiries.add(new CompletableFuture<>());
-        return expiries.get(expiries.size() - 1);
+        return expiries.getLast();
     }
 
     private void waitTwoLeases() {
@@ -63,13 +63,12 @@ class LeaseMonitorTest {
 
     @Test
     void aClientThatComesWhileTheLastOneIsForgottenIsExpired() {
-        GroupAccess group =
-                new GroupAccess(this::propose, (query, mode) -> new CompletableFuture<>(), Duration.ofSeconds(10));
+        GroupAccess group = new GroupAccess(this::propose, (_, _) -> new CompletableFuture<>(), Duration.ofSeconds(10));
         LeaseMonitor monitor = new LeaseMonitor(group, host, lane, 1, LEASE.toNanos() / 4);
         monitor.heard(7, 10, LEASE.toMillis());
         waitTwoLeases();
         atNextReadOfTheClock.add(() -> {
-            expiries.get(0).complete(Bytes.EMPTY);
+            expiries.getFirst().complete(Bytes.EMPTY);
             waitTwoLeases();
         });
 

@@ -34,12 +34,12 @@ final class OneLog implements AutoCloseable {
     private final SimulatedNode node = simulation.node(PeerId.of("process"));
 
     /** Commands that fail at once and are not applied. */
-    Predicate<CoordinationCommand> isRefused = command -> false;
+    Predicate<CoordinationCommand> isRefused = _ -> false;
 
     ConsensusException refusal = new ConsensusException.Overloaded("refused by the test");
 
     /** Commands that are applied but never answered. */
-    Predicate<CoordinationCommand> isUnanswered = command -> false;
+    Predicate<CoordinationCommand> isUnanswered = _ -> false;
 
     /** The time between applying a command and its answer. */
     Duration answerDelay = Duration.ZERO;
@@ -66,7 +66,7 @@ final class OneLog implements AutoCloseable {
         node.run(() -> opened[0] = Coordination.on(
                 new GroupAccess(
                         this::propose,
-                        (query, mode) -> CompletableFuture.completedFuture(machine.query(query)),
+                        (query, _) -> CompletableFuture.completedFuture(machine.query(query)),
                         Duration.ofSeconds(10)),
                 machine,
                 CoordinationOptions.of(PeerId.of(owner)).withLease(LEASE),

@@ -76,7 +76,7 @@ class SharedMapTest {
 
         List<String> page = log.await(() -> map.keys("", 1));
         while (!page.isEmpty()) {
-            String last = page.get(0);
+            String last = page.getFirst();
             listed.add(last);
             log.await(() -> map.remove(last));
             page = log.await(() -> map.keysAfter("", last, 1));

@@ -17,14 +17,13 @@ class ShortStackTest {
             log.runLeases(1);
             assertThat(log.ask(() -> isRefused(latch::close))).isTrue();
             assertThat(log.ask(() -> isRefused(latch::campaign))).isTrue();
-            assertThat(log.ask(() -> isRefused(() -> latch.listen(leader -> {}))))
-                    .isTrue();
+            assertThat(log.ask(() -> isRefused(() -> latch.listen(_ -> {})))).isTrue();
             assertThat(log.ask(() -> isRefused(() -> {
-                        var unused = latch.resign();
+                        var _ = latch.resign();
                     })))
                     .isTrue();
             assertThat(log.ask(() -> isRefused(() -> {
-                        var unused = client.leaderLatch("other");
+                        var _ = client.leaderLatch("other");
                     })))
                     .isTrue();
             log.runLeases(1);
@@ -37,7 +36,7 @@ class ShortStackTest {
     private static boolean isRefused(Runnable call) {
         try {
             Surroundings.requireStack();
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             return isRefusedBelow(60, call);
         }
         return isRefused(call);
@@ -50,7 +49,7 @@ class ShortStackTest {
         try {
             call.run();
             return false;
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             return true;
         }
     }

@@ -160,7 +160,7 @@ class WaitingAnswersTest {
         roundTrip = Duration.ofHours(1);
         simulation.run(Duration.ofMillis(530));
         assertThat(failures).hasSize(1);
-        assertThat(futures.get(0)).isCompletedExceptionally();
+        assertThat(futures.getFirst()).isCompletedExceptionally();
     }
 
     @Test

@@ -120,7 +120,7 @@ class RecordCodecProperties {
         try {
             Message message = codec.decode(frame);
             assertThat(codec.decode(codec.encode(message).toBytes())).isEqualTo(message);
-        } catch (MalformedFrameException expected) {
+        } catch (MalformedFrameException _) {
             assertThat(codec.describe(frame)).isEqualTo("Malformed");
         }
     }
@@ -133,7 +133,7 @@ class RecordCodecProperties {
                 return record.create(record.componentTypes().stream()
                         .map(component -> any(component, random))
                         .toList());
-            } catch (IllegalArgumentException refused) {
+            } catch (IllegalArgumentException _) {
                 // Try other values.
             }
         }

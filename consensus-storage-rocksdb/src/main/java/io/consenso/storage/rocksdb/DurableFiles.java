@@ -68,7 +68,7 @@ public final class DurableFiles {
                 try (FileChannel channel = FileChannel.open(file, access)) {
                     channel.force(true);
                     return;
-                } catch (ClosedByInterruptException e) {
+                } catch (ClosedByInterruptException _) {
                     isInterrupted = true;
                 }
             }
@@ -107,7 +107,7 @@ public final class DurableFiles {
         }
         try {
             syncParent(directory);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             // Another user created the directory, and its parent is not readable.
             return;
         }

@@ -146,7 +146,7 @@ public final class GroupRemoval {
         try {
             Files.createLink(target, file);
             return true;
-        } catch (UnsupportedOperationException | FileSystemException e) {
+        } catch (UnsupportedOperationException | FileSystemException _) {
             return false;
         }
     }

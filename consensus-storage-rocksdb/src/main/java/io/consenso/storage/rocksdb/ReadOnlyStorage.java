@@ -181,7 +181,7 @@ public final class ReadOnlyStorage implements Storage {
     private static void readEntries(Log log) {
         List<Entry> entries = log.entries(log.firstIndex(), log.lastIndex() + 1, READ_BYTES);
         while (!entries.isEmpty()) {
-            entries = log.entries(entries.get(entries.size() - 1).index() + 1, log.lastIndex() + 1, READ_BYTES);
+            entries = log.entries(entries.getLast().index() + 1, log.lastIndex() + 1, READ_BYTES);
         }
     }
 

@@ -83,8 +83,8 @@ public final class RocksStorage implements Storage {
     private final DamageCheck damageCheck;
     private final CompactionAdvisor advisor;
 
-    private volatile Consumer<String> snapshotNeeded = group -> {};
-    private volatile Consumer<CompactionAdvice> compactionAdvised = advice -> {};
+    private volatile Consumer<String> snapshotNeeded = _ -> {};
+    private volatile Consumer<CompactionAdvice> compactionAdvised = _ -> {};
 
     /**
      * How a directory is opened.

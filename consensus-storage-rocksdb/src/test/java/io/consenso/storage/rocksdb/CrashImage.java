@@ -73,7 +73,7 @@ public record CrashImage(Path directory) {
 
     public JournalRecord lastRecord() throws IOException {
         List<JournalRecord> records = records();
-        return records.get(records.size() - 1);
+        return records.getLast();
     }
 
     /** Returns the file of the journal that has the last record. */

@@ -209,7 +209,7 @@ final class DamageMatrixTest {
             all.add(outcome);
             DurableFiles.deleteTree(copy.directory());
         }
-        return outcomes.size() == 1 ? all.get(0) : String.join(" / ", all);
+        return outcomes.size() == 1 ? all.getFirst() : String.join(" / ", all);
     }
 
     private void damage(RecordKind kind, DamageKind damage, CrashImage copy, long place) throws IOException {
@@ -233,7 +233,7 @@ final class DamageMatrixTest {
                 Damage.writeBlock(
                         file,
                         place / Blocks.BYTES * Blocks.BYTES,
-                        copy.records().get(0));
+                        copy.records().getFirst());
             case SWAPPED -> Damage.swap(file, previousSegment(copy));
         }
     }
@@ -244,7 +244,7 @@ final class DamageMatrixTest {
         return image.records().stream()
                 .map(record -> record.segment().path())
                 .filter(file -> !file.equals(last))
-                .reduce((older, newer) -> newer)
+                .reduce((_, newer) -> newer)
                 .orElseThrow();
     }
 
@@ -341,7 +341,7 @@ final class DamageMatrixTest {
                     return "WRONG: snapshot";
                 }
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return "snapshot refused";
         }
         return fetch(snapshots);
@@ -353,7 +353,7 @@ final class DamageMatrixTest {
             writing.out().write(content(FETCHED.meta(), 30_000), from, 30_000 - from);
             boolean isAsOffered = writing.commit().equals(FETCHED);
             return !isAsOffered ? "WRONG: fetch" : from == 15_000 ? "complete" : "fetch continues from " + from;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "fetch starts again";
         }
     }

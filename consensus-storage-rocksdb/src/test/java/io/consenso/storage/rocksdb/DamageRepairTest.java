@@ -232,7 +232,7 @@ final class DamageRepairTest {
             writing.out().write(new byte[1000]);
             writing.commit();
         }
-        return SnapshotNames.newestFirst(directory.resolve("snapshots/1-g")).get(0);
+        return SnapshotNames.newestFirst(directory.resolve("snapshots/1-g")).getFirst();
     }
 
     private static BlockingQueue<String> listen(Storage storage) {

@@ -144,10 +144,10 @@ final class DamageSpreadTest {
             store.open(stored).close();
             Damage.flipBit(
                     SnapshotNames.newestFirst(directory.resolve("snapshots/1-g"))
-                            .get(0),
+                            .getFirst(),
                     500);
 
-            var unused = catchThrowable(() -> store.read(stored, 0, 1000));
+            var _ = catchThrowable(() -> store.read(stored, 0, 1000));
 
             assertThatThrownBy(() -> store.read(stored, 0, 1000)).isInstanceOf(IOException.class);
             assertThat(storage.damage(GROUP)).isPresent();

@@ -72,7 +72,7 @@ final class DamageTest {
             @Override
             void damage(CrashImage image) throws IOException {
                 JournalRecord last = image.lastRecord();
-                Damage.writeBlock(image.journal(), last.end(), image.records().get(0));
+                Damage.writeBlock(image.journal(), last.end(), image.records().getFirst());
             }
         },
         GARBAGE_APPENDED(false) {
@@ -121,7 +121,7 @@ final class DamageTest {
             void damage(CrashImage image) throws IOException {
                 JournalRecord middle = middle(image);
                 Damage.writeBlock(
-                        middle.segment().path(), middle.at(), image.records().get(0));
+                        middle.segment().path(), middle.at(), image.records().getFirst());
             }
         },
         LAST_FILE_DELETED(true) {

@@ -92,7 +92,7 @@ final class FailingDiskTest {
     @Test
     void doesNotTrustADirectoryWhoseSyncFailed() throws Exception {
         for (long seed = 2001; seed <= 2000 + Seeds.share(4); seed++) {
-            runWithOneFailedSync(seed, "/snapshots", snapshot -> true);
+            runWithOneFailedSync(seed, "/snapshots", _ -> true);
         }
     }
 
@@ -206,7 +206,7 @@ final class FailingDiskTest {
                 for (; mebibyte <= 40; mebibyte++) {
                     writing.out().write(new byte[1 << 20]);
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 System.out.println("failed in MiB " + mebibyte);
             }
         }

@@ -64,7 +64,7 @@ public final class FaultyDisk {
     private static boolean hasCompiler() throws InterruptedException {
         try {
             return run(List.of("cc", "--version")) == 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

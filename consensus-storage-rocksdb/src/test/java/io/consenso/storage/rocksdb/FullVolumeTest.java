@@ -58,7 +58,7 @@ final class FullVolumeTest {
     private static boolean run(String... command) throws InterruptedException {
         try {
             return new ProcessBuilder(command).start().waitFor() == 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -104,7 +104,7 @@ final class InspectedDamageTest {
             return true;
         }
         if (isDamaged) {
-            GroupRemoval.moveAside(directory, List.of(GROUP), step -> {});
+            GroupRemoval.moveAside(directory, List.of(GROUP), _ -> {});
             try (ReadOnlyStorage storage = ReadOnlyStorage.open(directory)) {
                 assertThat(storage.groups()).isEmpty();
             }

@@ -39,7 +39,7 @@ public record InterruptedWrite(String file, int at, int blocks, byte[] before, b
         if (found.size() != 1) {
             throw new AssertionError("expected one new record, found " + found);
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     /** Returns the number of blocks of the valid record at this offset, or 0. Shares no code with the recovery. */
@@ -73,7 +73,7 @@ public record InterruptedWrite(String file, int at, int blocks, byte[] before, b
                 return false;
             }
         }
-        keep(disk, block -> true);
+        keep(disk, _ -> true);
         return true;
     }
 

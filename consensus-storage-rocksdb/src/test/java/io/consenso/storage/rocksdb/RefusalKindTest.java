@@ -57,14 +57,14 @@ final class RefusalKindTest {
 
     @Test
     void inUse() throws IOException {
-        try (RocksStorage storage = open()) {
+        try (RocksStorage _ = open()) {
             assertBothRefuse(Kind.IN_USE);
         }
-        try (ReadOnlyStorage storage = ReadOnlyStorage.open(directory)) {
+        try (ReadOnlyStorage _ = ReadOnlyStorage.open(directory)) {
             assertKind(Kind.IN_USE, this::open);
         }
         // A process that has lost its file lock.
-        try (OwnerSocket socket = OwnerSocket.open(directory)) {
+        try (OwnerSocket _ = OwnerSocket.open(directory)) {
             assertBothRefuse(Kind.IN_USE);
         }
         open().close();
@@ -73,7 +73,7 @@ final class RefusalKindTest {
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void everyUserCanLearnThatTheOwnerOfASocketHasEnded() throws IOException {
-        try (OwnerSocket socket = OwnerSocket.open(directory);
+        try (OwnerSocket _ = OwnerSocket.open(directory);
                 Stream<Path> files = Files.list(directory)) {
             assertThat(Files.getPosixFilePermissions(files.findFirst().orElseThrow()))
                     .contains(PosixFilePermission.OTHERS_WRITE);

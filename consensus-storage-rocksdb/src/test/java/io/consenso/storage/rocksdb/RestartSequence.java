@@ -164,7 +164,7 @@ final class RestartSequence {
             possible.add(after);
             acknowledged = isAcknowledged ? after : acknowledged;
         } else if (step instanceof StorageScript.Snapshot snapshot && snapshot.isFinished()) {
-            Set<Optional<Stored>> unsure = possibleSnapshots.computeIfAbsent(snapshot.group(), g -> new HashSet<>());
+            Set<Optional<Stored>> unsure = possibleSnapshots.computeIfAbsent(snapshot.group(), _ -> new HashSet<>());
             if (isAcknowledged) {
                 // A newer snapshot may exist although its commit failed.
                 long index = snapshot.stored().meta().index();

@@ -241,7 +241,7 @@ final class RocksStorageTest {
             return abort("needs a file system with O_DIRECT: " + e);
         }
         try (channel) {
-            return flagsOfOpenFiles(file).get(0);
+            return flagsOfOpenFiles(file).getFirst();
         }
     }
 
@@ -256,7 +256,7 @@ final class RocksStorageTest {
                                 .filter(line -> line.startsWith("flags:"))
                                 .forEach(flags::add);
                     }
-                } catch (IOException e) {
+                } catch (IOException _) {
                     // Another thread has closed the file.
                 }
             }

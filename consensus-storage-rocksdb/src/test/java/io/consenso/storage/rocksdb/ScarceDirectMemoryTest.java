@@ -100,7 +100,7 @@ final class ScarceDirectMemoryTest {
                 assertThat(entries(storage)).hasSize(1);
                 assertThat(tryWrite(storage)).isEqualTo("acknowledged");
             }
-            var unused = Path.of(args[0], "POWER").toFile().delete();
+            var _ = Path.of(args[0], "POWER").toFile().delete();
         }
 
         private static String tryWrite(RocksStorage storage) {

@@ -134,7 +134,7 @@ final class ScriptedProcess {
             try {
                 storage.write(write.batches());
                 say("BUG: a write after a failed one was acknowledged");
-            } catch (IOException | OutOfMemoryError e) {
+            } catch (IOException | OutOfMemoryError _) {
                 say("refused");
             }
         }
@@ -147,7 +147,7 @@ final class ScriptedProcess {
             try {
                 storage.write(write.batches());
                 return;
-            } catch (StorageFullException e) {
+            } catch (StorageFullException _) {
                 say("full");
             }
         }

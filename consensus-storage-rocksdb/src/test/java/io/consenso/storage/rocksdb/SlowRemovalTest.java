@@ -68,7 +68,7 @@ final class SlowRemovalTest {
         Path fresh;
         try (RocksStorage storage = open()) {
             old = createFile(storage);
-            storage.removeGroup(GROUP, snapshots -> {});
+            storage.removeGroup(GROUP, _ -> {});
             storage.reuseGroup(GROUP, () -> Bytes.ofUtf8("new"));
             fresh = createFile(storage);
         }

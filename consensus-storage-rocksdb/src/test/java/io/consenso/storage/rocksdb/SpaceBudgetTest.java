@@ -202,14 +202,14 @@ final class SpaceBudgetTest {
         RocksOptions options = RocksOptions.builder().journalBytesMax(MIB).build();
         RocksStorage.open(root, SELF, options).close();
         File rocks = root.resolve("log/rocksdb").toFile();
-        String[] tables = rocks.list((directory, name) -> name.endsWith(".sst"));
+        String[] tables = rocks.list((_, name) -> name.endsWith(".sst"));
 
         try (RocksStorage storage = RocksStorage.open(root, SELF, options)) {
             // The second entry begins a file, and closing interrupts the creation of the next one.
             append(storage, "g", 2, 40_000);
         }
 
-        assertThat(rocks.list((directory, name) -> name.endsWith(".sst"))).containsExactlyInAnyOrder(tables);
+        assertThat(rocks.list((_, name) -> name.endsWith(".sst"))).containsExactlyInAnyOrder(tables);
     }
 
     @Test

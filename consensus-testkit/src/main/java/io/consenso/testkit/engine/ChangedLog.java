@@ -25,7 +25,7 @@ final class ChangedLog implements LogView {
                 .filter(to -> to.index() > before.floor().index())
                 .orElse(before.floor());
         keptTo = lastKept(before, batch.truncateFrom());
-        long putTo = put.isEmpty() ? 0 : put.get(put.size() - 1).index();
+        long putTo = put.isEmpty() ? 0 : put.getLast().index();
         last = Math.max(floor.index(), Math.max(keptTo, putTo));
     }
 

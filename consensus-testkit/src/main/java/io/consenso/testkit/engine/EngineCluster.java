@@ -257,7 +257,7 @@ public final class EngineCluster<M> {
     /** Delivers all messages, including those sent in response, until none is in transit. No time passes. */
     public void settle() {
         for (int i = 0; i < 100_000 && !network.isEmpty(); i++) {
-            deliver(network.get(0));
+            deliver(network.getFirst());
         }
         assertThat(network).as("chatter without end").isEmpty();
     }

@@ -331,8 +331,8 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
         }
         try {
             List<Entry> there = disk.entries(entry.index(), entry.index() + 1, 1);
-            return !there.isEmpty() && isSame(there.get(0), entry);
-        } catch (UncheckedIOException e) {
+            return !there.isEmpty() && isSame(there.getFirst(), entry);
+        } catch (UncheckedIOException _) {
             // The entry was damaged after it was written.
             return true;
         }

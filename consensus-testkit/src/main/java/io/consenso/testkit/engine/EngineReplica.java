@@ -243,7 +243,7 @@ public final class EngineReplica<M> {
 
     /** Ticks the engine. */
     public void tick() {
-        input(e -> {});
+        input(_ -> {});
     }
 
     /** Proposes commands and returns their ids. */

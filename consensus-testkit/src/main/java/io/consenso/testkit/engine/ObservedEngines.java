@@ -42,7 +42,7 @@ public final class ObservedEngines<M> extends ForwardingFactory<M> {
 
     /** Wraps a factory so that the observer sees its engines. */
     public static <M> EngineFactory<M> observe(EngineFactory<M> inner, EngineObserver<M> observer) {
-        return new ObservedEngines<>(inner, observer, peer -> true);
+        return new ObservedEngines<>(inner, observer, _ -> true);
     }
 
     /**
@@ -79,7 +79,7 @@ public final class ObservedEngines<M> extends ForwardingFactory<M> {
 
     private void remember(Map<M, Deque<PeerId>> own, List<Ready.Send<M>> sends) {
         for (Ready.Send<M> send : sends) {
-            own.computeIfAbsent(send.message(), message -> new ArrayDeque<>(1)).add(send.to());
+            own.computeIfAbsent(send.message(), _ -> new ArrayDeque<>(1)).add(send.to());
         }
     }
 

@@ -42,6 +42,6 @@ final class ProposalCounts {
     }
 
     private Counts counts(Bytes payload) {
-        return counts.computeIfAbsent(payload, key -> new Counts());
+        return counts.computeIfAbsent(payload, _ -> new Counts());
     }
 }

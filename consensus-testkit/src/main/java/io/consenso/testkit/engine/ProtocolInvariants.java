@@ -67,6 +67,6 @@ public interface ProtocolInvariants<M> {
     }
 
     static <M> ProtocolInvariants<M> none() {
-        return durable -> new EngineObserver<>() {};
+        return _ -> new EngineObserver<>() {};
     }
 }

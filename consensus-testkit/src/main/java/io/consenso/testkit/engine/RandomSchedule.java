@@ -111,7 +111,7 @@ public final class RandomSchedule<M> {
         } else if (dice == 68) {
             cluster.isolate(cluster.newestLeader().orElse(replica));
         } else if (dice == 69) {
-            cluster.drop(envelope -> random.nextBoolean());
+            cluster.drop(_ -> random.nextBoolean());
         } else if (dice == 70) {
             PeerId to = anyReplica().id();
             cluster.newestLeader().orElse(replica).input(engine -> engine.transferLeadership(to));
@@ -176,7 +176,7 @@ public final class RandomSchedule<M> {
     }
 
     private List<EngineReplica<M>> members() {
-        Membership membership = cluster.leaders().get(0).progress().membership();
+        Membership membership = cluster.leaders().getFirst().progress().membership();
         return cluster.replicas().stream()
                 .filter(replica -> membership.contains(replica.id()))
                 .toList();
@@ -198,7 +198,7 @@ public final class RandomSchedule<M> {
         cluster.settle();
         cluster.run((changesMembers ? 16 : 8) * timeoutNanos);
         assertThat(cluster.leaders()).as("leaders of %s", cluster).hasSize(1);
-        cluster.leaders().get(0).propose("last");
+        cluster.leaders().getFirst().propose("last");
         cluster.run(timeoutNanos);
         List<EngineReplica<M>> members = members();
         for (EngineReplica<M> replica : members) {

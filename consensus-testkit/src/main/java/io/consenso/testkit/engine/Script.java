@@ -31,7 +31,7 @@ final class Script {
         for (String line : text.lines().toList()) {
             number++;
             if (line.startsWith(INDENT) && !steps.isEmpty()) {
-                steps.get(steps.size() - 1).golden.add(line.strip());
+                steps.getLast().golden.add(line.strip());
             } else {
                 steps.add(new Step(number, line.stripTrailing(), new ArrayList<>()));
             }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** Checks the {@code expect} lines of a script. */
 record ScriptExpectations<M>(EngineCluster<M> cluster, ScriptText text) {
     void check(List<String> words) {
-        String what = words.isEmpty() ? "" : words.get(0);
+        String what = words.isEmpty() ? "" : words.getFirst();
         List<String> rest = words.subList(Math.min(1, words.size()), words.size());
         switch (what) {
             case "no" -> checkNo(rest);
@@ -44,7 +44,7 @@ record ScriptExpectations<M>(EngineCluster<M> cluster, ScriptText text) {
         if (words.size() > 1) {
             expect(words.subList(1, words.size()), kinds);
         } else if (kinds.isEmpty()) {
-            throw new AssertionError("expected messages " + words.get(0) + ", there are " + cluster.network());
+            throw new AssertionError("expected messages " + words.getFirst() + ", there are " + cluster.network());
         }
     }
 
@@ -104,7 +104,7 @@ record ScriptExpectations<M>(EngineCluster<M> cluster, ScriptText text) {
         if (words.isEmpty()) {
             throw new IllegalArgumentException("expect what?");
         }
-        return words.get(0);
+        return words.getFirst();
     }
 
     static <M> EngineReplica<M> replica(EngineCluster<M> cluster, String name) {

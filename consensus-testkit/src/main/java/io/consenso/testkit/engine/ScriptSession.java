@@ -34,7 +34,7 @@ final class ScriptSession<M> {
 
     /** Runs one line and returns its outcome. */
     List<String> run(List<String> words) {
-        String verb = words.get(0);
+        String verb = words.getFirst();
         List<String> rest = words.subList(1, words.size());
         if (verb.equals("replicas")) {
             replicas(rest);
@@ -118,14 +118,14 @@ final class ScriptSession<M> {
             case "duplicate" -> matching(words).forEach(cluster()::deliverCopy);
             case "hold" -> {
                 Envelope<M> envelope =
-                        matching(words.subList(0, words.size() - 2)).get(0);
+                        matching(words.subList(0, words.size() - 2)).getFirst();
                 cluster().take(envelope);
-                held.put(words.get(words.size() - 1), envelope);
+                held.put(words.getLast(), envelope);
             }
             case "release" -> {
                 Envelope<M> envelope = held.get(word(words, 0, "the name of a held message"));
                 if (envelope == null) {
-                    throw new IllegalArgumentException("nothing is held as " + words.get(0));
+                    throw new IllegalArgumentException("nothing is held as " + words.getFirst());
                 }
                 recorder.line("to " + envelope.to() + ": " + text.message(envelope.message()));
                 cluster().deliverCopy(envelope);
@@ -140,7 +140,7 @@ final class ScriptSession<M> {
     /** With two replica names, delivers the oldest message. With a star, delivers all current messages. */
     private void deliver(List<String> words) {
         List<Envelope<M>> envelopes = matching(words.equals(List.of("all")) ? List.of("*") : words);
-        boolean isOne = !words.get(0).contains("*") && !words.get(0).equals("all");
+        boolean isOne = !words.getFirst().contains("*") && !words.getFirst().equals("all");
         for (Envelope<M> envelope : isOne ? envelopes.subList(0, 1) : envelopes) {
             cluster().deliver(envelope);
         }

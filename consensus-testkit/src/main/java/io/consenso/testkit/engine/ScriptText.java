@@ -78,7 +78,7 @@ record ScriptText(ScriptEpochs epochs) {
 
     String batch(Log.Batch batch) {
         List<String> parts = new ArrayList<>();
-        batch.hardState().ifPresent(state -> parts.add("hard state"));
+        batch.hardState().ifPresent(_ -> parts.add("hard state"));
         batch.truncateFrom().ifPresent(from -> parts.add("nothing from " + from + " on"));
         if (!batch.entries().isEmpty()) {
             parts.add(entries(batch.entries()));

@@ -38,7 +38,7 @@ final class SortedEntries {
 
     /** Returns the highest index, or 0 if there is no entry. */
     long lastIndex() {
-        return entries.isEmpty() ? 0 : entries.get(entries.size() - 1).index();
+        return entries.isEmpty() ? 0 : entries.getLast().index();
     }
 
     /** Returns a view that is valid until the next change. */
@@ -59,7 +59,7 @@ final class SortedEntries {
         if (entries.isEmpty() || index > lastIndex()) {
             return entries.size();
         }
-        long first = entries.get(0).index();
+        long first = entries.getFirst().index();
         if (index <= first) {
             return 0;
         }

@@ -71,6 +71,6 @@ public final class UnsyncedBytes<M> implements EngineObserver<M> {
     }
 
     private Unsynced of(PeerId self) {
-        return replicas.computeIfAbsent(self, peer -> new Unsynced());
+        return replicas.computeIfAbsent(self, _ -> new Unsynced());
     }
 }

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 /** Injects faults of clocks. */
 final class ClockFaults {
     private final Layers<SimulatedNode, Long> drifts =
-            new Layers<>((node, millionths) -> node.clock().drift(millionths), node -> 0L);
+            new Layers<>((node, millionths) -> node.clock().drift(millionths), _ -> 0L);
 
     private final Layers<SimulatedNode, Boolean> stops =
-            new Layers<>((node, stopped) -> node.clock().stopWall(stopped), node -> false);
+            new Layers<>((node, stopped) -> node.clock().stopWall(stopped), _ -> false);
 
     /** Begins a fault. Returns what ends it, or null if there was nothing to break. */
     @Nullable
     Runnable begin(Fault fault, List<SimulatedNode> nodes) {
-        SimulatedNode node = nodes.get(0);
+        SimulatedNode node = nodes.getFirst();
         return switch (fault.kind()) {
             case DRIFT -> drifts.begin(node, fault.number());
             case CLOCK_STOP -> stops.begin(node, true);

@@ -111,7 +111,7 @@ final class DiskFaults {
     /** Begins a fault. Returns what ends it, or null if there was nothing to break. */
     @Nullable
     Runnable begin(Fault fault, List<SimulatedNode> nodes) {
-        SimulatedNode node = nodes.get(0);
+        SimulatedNode node = nodes.getFirst();
         SimulatedDisk disk = node.disk();
         return switch (fault.kind()) {
             case DISK_STALL -> {

@@ -135,8 +135,8 @@ public record Fault(Duration at, FaultKind kind, List<Integer> nodes, Duration l
     private String links() {
         return switch (nodes.size()) {
             case 0 -> "all links";
-            case 1 -> "the links of " + name(nodes.get(0));
-            default -> "the links from " + name(nodes.get(0)) + " to " + names(nodes.subList(1, nodes.size()));
+            case 1 -> "the links of " + name(nodes.getFirst());
+            default -> "the links from " + name(nodes.getFirst()) + " to " + names(nodes.subList(1, nodes.size()));
         };
     }
 

@@ -91,8 +91,8 @@ final class FaultDraw {
             return;
         }
         List<Integer> order = shuffled();
-        int wiped = late.filter(unused -> random.nextBoolean())
-                .map(fault -> fault.nodes().get(0))
+        int wiped = late.filter(_ -> random.nextBoolean())
+                .map(fault -> fault.nodes().getFirst())
                 .orElse(order.get(0));
         Duration lasting = fault(FaultKind.WIPED_DISK, at.toNanos()).lasting();
         if (during(at, at.plus(lasting))
@@ -119,14 +119,14 @@ final class FaultDraw {
     private Map<FaultKind, Integer> kinds() {
         Map<FaultKind, Integer> possible = options.weights().entrySet().stream()
                 .filter(entry -> nodes > 1 || isForOne(entry.getKey()))
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (a, b) -> a, TreeMap::new));
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (a, _) -> a, TreeMap::new));
         if (!options.swarm() || possible.isEmpty()) {
             return possible;
         }
         int character = random.nextInt(8);
         if (character > 1) {
             double share = 0.15 + 0.6 * random.nextDouble();
-            possible.keySet().removeIf(kind -> possible.size() > 1 && random.nextDouble() >= share);
+            possible.keySet().removeIf(_ -> possible.size() > 1 && random.nextDouble() >= share);
         } else if (character == 1) {
             FaultKind only = pick(possible);
             possible.keySet().removeIf(kind -> kind != only);
@@ -224,7 +224,7 @@ final class FaultDraw {
      */
     private void moveTheGroup(Fault leave) {
         List<Integer> order = shuffled();
-        if (order.remove(/* element */ leave.nodes().get(0))) {
+        if (order.remove(/* element */ leave.nodes().getFirst())) {
             int along = random.nextInt(order.size());
             order.subList(0, along)
                     .forEach(node -> add(new Fault(leave.at(), FaultKind.LEAVE, List.of(node), leave.lasting(), 0)));

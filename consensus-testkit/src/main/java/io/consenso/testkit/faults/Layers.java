@@ -37,12 +37,12 @@ final class Layers<K, V> {
 
     Runnable begin(K thing, V value) {
         Layer<V> layer = new Layer<>(value);
-        List<Layer<V>> on = layers.computeIfAbsent(thing, key -> new ArrayList<>());
+        List<Layer<V>> on = layers.computeIfAbsent(thing, _ -> new ArrayList<>());
         on.add(layer);
         set.accept(thing, value);
         return () -> {
             on.remove(layer);
-            set.accept(thing, on.isEmpty() ? normal.apply(thing) : on.get(on.size() - 1).value);
+            set.accept(thing, on.isEmpty() ? normal.apply(thing) : on.getLast().value);
         };
     }
 }

@@ -89,10 +89,10 @@ final class NetworkFaults {
     }
 
     private BiPredicate<PeerId, PeerId> topology(FaultKind kind, List<PeerId> named) {
-        PeerId first = named.get(0);
+        PeerId first = named.getFirst();
         List<PeerId> rest = named.subList(1, named.size());
         return switch (kind) {
-            case ONE_WAY -> (from, to) -> from.equals(first) && to.equals(rest.get(0));
+            case ONE_WAY -> (from, to) -> from.equals(first) && to.equals(rest.getFirst());
             case CUT -> (from, to) -> named.contains(from) && named.contains(to);
             case ISOLATE, PARTITION -> (from, to) -> named.contains(from) != named.contains(to);
             case BRIDGE ->
@@ -137,7 +137,7 @@ final class NetworkFaults {
 
     private static BiPredicate<PeerId, PeerId> links(List<PeerId> named) {
         return switch (named.size()) {
-            case 0 -> (from, to) -> true;
+            case 0 -> (_, _) -> true;
             case 1 -> (from, to) -> from.equals(named.get(0)) || to.equals(named.get(0));
             default -> (from, to) -> from.equals(named.get(0)) && to.equals(named.get(1));
         };

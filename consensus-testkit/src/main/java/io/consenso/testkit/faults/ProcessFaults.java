@@ -23,7 +23,7 @@ final class ProcessFaults {
     private final Set<SimulatedNode> down = new LinkedHashSet<>();
 
     private final Set<SimulatedNode> held = new LinkedHashSet<>();
-    private final Layers<SimulatedNode, Double> slowness = new Layers<>(SimulatedNode::slowDown, node -> 1.0);
+    private final Layers<SimulatedNode, Double> slowness = new Layers<>(SimulatedNode::slowDown, _ -> 1.0);
     private final Map<Work, Layers<SimulatedNode, Duration>> workTimes = new EnumMap<>(Work.class);
 
     /**
@@ -48,7 +48,7 @@ final class ProcessFaults {
         if (fault.kind() == FaultKind.BLACKOUT) {
             return blackout(fault.lasting());
         }
-        SimulatedNode node = nodes.get(0);
+        SimulatedNode node = nodes.getFirst();
         return switch (fault.kind()) {
             case CRASH -> takeDown(node, node::crash);
             case KILL -> takeDown(node, node::kill);
@@ -100,8 +100,8 @@ final class ProcessFaults {
                 }
             }
         };
-        var unused = target.close(node.peer())
-                .whenComplete((closed, crashed) -> target.simulation().after(Duration.ZERO, end));
+        var _ = target.close(node.peer())
+                .whenComplete((_, _) -> target.simulation().after(Duration.ZERO, end));
     }
 
     /** Restarts the node with another setup, and returns what restarts it with its own. */

@@ -60,7 +60,7 @@ final class ReplacedDisks {
 
     /** The version of the group can rise while the node is removed. Its next process has the newest build. */
     private void upgradeIfLeftBehind(PeerId peer, Status leader) {
-        Version before = startedAt.computeIfAbsent(peer, unused -> leader.version());
+        Version before = startedAt.computeIfAbsent(peer, _ -> leader.version());
         SimulatedNode node = cluster.node(peer);
         if (!before.equals(leader.version()) && !leader.membership().contains(peer) && node.isUp()) {
             startedAt.put(peer, leader.version());

@@ -52,7 +52,7 @@ final class ReplicaGroups implements FaultTarget {
     ReplicaGroups(List<? extends SimulatedCluster<?>> groups, Procedures procedures) {
         this.groups = List.copyOf(groups);
         this.procedures = procedures;
-        first = groups.get(0);
+        first = groups.getFirst();
         random = first.simulation().random("operator");
         replaced = new ReplacedDisks(first);
         operators = procedures == Procedures.FIXED_MEMBERS
@@ -169,7 +169,8 @@ final class ReplicaGroups implements FaultTarget {
     }
 
     private void joinWithEmptyDisk(PeerId peer) {
-        (operators.get(0).areAllFounders() ? List.of(first) : groups).forEach(group -> group.joinWithEmptyDisk(peer));
+        (operators.getFirst().areAllFounders() ? List.of(first) : groups)
+                .forEach(group -> group.joinWithEmptyDisk(peer));
     }
 
     /** The operator removes {@code formWithout} from the settings when the group is formed. */
@@ -197,8 +198,8 @@ final class ReplicaGroups implements FaultTarget {
             return false;
         }
         return (procedures == Procedures.ALL && random.nextInt(4) == 0)
-                ? operators.get(0).demote(peer)
-                : operators.get(0).remove(peer);
+                ? operators.getFirst().demote(peer)
+                : operators.getFirst().remove(peer);
     }
 
     @Override
@@ -238,7 +239,7 @@ final class ReplicaGroups implements FaultTarget {
         List<PeerId> peers = group.peers();
         PeerId next = peers.get((peers.indexOf(to) + 1) % peers.size());
         group.leader().ifPresent(leader -> {
-            var unused = group.transferLeadership(leader, leader.equals(to) ? next : to);
+            var _ = group.transferLeadership(leader, leader.equals(to) ? next : to);
         });
     }
 

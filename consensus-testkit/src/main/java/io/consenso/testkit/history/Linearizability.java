@@ -113,7 +113,7 @@ public final class Linearizability {
                 operations.stream().anyMatch(operation -> operation.key().isEmpty() && mayMatter(operation));
         for (Operation operation : operations) {
             if (mayMatter(operation)) {
-                objects.computeIfAbsent(isOnePiece ? "" : operation.key(), key -> new ArrayList<>())
+                objects.computeIfAbsent(isOnePiece ? "" : operation.key(), _ -> new ArrayList<>())
                         .add(operation);
             }
         }

@@ -66,12 +66,12 @@ public interface Model<S> {
      * #ofApplied}.
      */
     static Model<?> of(Supplier<? extends ReplicatedState> machine) {
-        return ofApplied(machine, operation -> Optional.empty());
+        return ofApplied(machine, _ -> Optional.empty());
     }
 
     /** As {@link #of(Supplier)}, but the predicate decides whether a received reply agrees with the model. */
     static Model<?> of(Supplier<? extends ReplicatedState> machine, BiPredicate<Operation, Bytes> explains) {
-        return new StateMachineModel(machine.get(), (operation, index) -> Optional.empty(), explains);
+        return new StateMachineModel(machine.get(), (_, _) -> Optional.empty(), explains);
     }
 
     /**
@@ -84,7 +84,7 @@ public interface Model<S> {
             Supplier<? extends ReplicatedState> machine, Function<Operation, Optional<Applied>> applied) {
         return new StateMachineModel(
                 machine.get(),
-                (operation, index) -> applied.apply(operation),
+                (operation, _) -> applied.apply(operation),
                 (operation, modelReply) -> operation.reply().equals(modelReply));
     }
 }

@@ -81,7 +81,7 @@ public abstract class FeaturedRegisters {
     /** See {@link ReplicatedState#feature}. */
     public <T> Optional<T> feature(Class<T> type) {
         if (type == ViewableState.class && features.hasViews()) {
-            return Optional.of(type.cast((ViewableState) index -> new View(registers.copy())));
+            return Optional.of(type.cast((ViewableState) _ -> new View(registers.copy())));
         }
         if (type == EffectSource.class && features.hasEffects()) {
             return Optional.of(type.cast((EffectSource) attached -> effects = attached));
@@ -146,7 +146,7 @@ public abstract class FeaturedRegisters {
         } else if (drawn == 3) {
             try {
                 effects.scheduleLease(name, 1L << random.nextInt(DELAY_MILLIS_BITS), command.payload());
-            } catch (ConsensusException.Rejected olderLibrary) {
+            } catch (ConsensusException.Rejected _) {
                 effects.emit(Bytes.ofUtf8("no lease"));
             }
         }

@@ -36,7 +36,7 @@ public final class JournalMachine implements StateMachine {
     @Override
     public Bytes apply(Command command) {
         if (!commands.isEmpty()) {
-            requireAfter(commands.get(commands.size() - 1), command);
+            requireAfter(commands.getLast(), command);
         }
         append(command);
         return Bytes.ofLong(commands.size());
@@ -67,7 +67,7 @@ public final class JournalMachine implements StateMachine {
             for (int left = data.getInt(); left > 0; left--) {
                 append(read(data));
             }
-        } catch (BufferUnderflowException e) {
+        } catch (BufferUnderflowException _) {
             throw new EOFException("a snapshot of " + array.length + " bytes is cut short");
         }
     }

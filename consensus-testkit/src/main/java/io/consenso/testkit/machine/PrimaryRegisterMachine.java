@@ -23,7 +23,7 @@ public final class PrimaryRegisterMachine implements PrimaryStateMachine {
 
     @Override
     public Executed execute(Command request) {
-        return execute(List.of(request)).get(0);
+        return execute(List.of(request)).getFirst();
     }
 
     @Override

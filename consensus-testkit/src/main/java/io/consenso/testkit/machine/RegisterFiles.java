@@ -57,7 +57,7 @@ final class RegisterFiles implements DiskState {
             base = 0;
         } else {
             List<String> lines = Files.readAllLines(journal);
-            base = Integer.parseInt(lines.get(0));
+            base = Integer.parseInt(lines.getFirst());
             registers.restore(new ByteArrayInputStream(Files.readAllBytes(live.resolve(BASES + base))));
             lines.stream().skip(1).forEach(put -> registers.apply(new Command(0, 0, 0, 0, Bytes.ofUtf8(put))));
         }

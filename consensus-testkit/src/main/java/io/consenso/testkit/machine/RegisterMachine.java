@@ -97,7 +97,7 @@ public final class RegisterMachine implements StateMachine {
             String old = value(words[1]);
             long sum = Math.addExact(old.isEmpty() ? 0 : Long.parseLong(old), Long.parseLong(words[2]));
             return replace(words[1], Long.toString(sum));
-        } catch (ArithmeticException | NumberFormatException e) {
+        } catch (ArithmeticException | NumberFormatException _) {
             return REFUSED;
         }
     }

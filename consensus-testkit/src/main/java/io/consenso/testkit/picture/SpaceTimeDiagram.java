@@ -207,7 +207,7 @@ public final class SpaceTimeDiagram {
     }
 
     private long[] beginning(List<Long> sent, long last) {
-        long first = events.isEmpty() ? 0 : events.get(0).nanos();
+        long first = events.isEmpty() ? 0 : events.getFirst().nanos();
         return new long[] {first, sent.size() <= MESSAGES_GOOD ? last : sent.get(MESSAGES_GOOD)};
     }
 
@@ -283,6 +283,6 @@ public final class SpaceTimeDiagram {
     }
 
     private long last() {
-        return events.isEmpty() ? 0 : events.get(events.size() - 1).nanos();
+        return events.isEmpty() ? 0 : events.getLast().nanos();
     }
 }

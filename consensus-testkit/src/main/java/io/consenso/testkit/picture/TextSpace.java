@@ -21,7 +21,7 @@ final class TextSpace {
         if (points.stream().anyMatch(this::isTaken)) {
             return false;
         }
-        points.forEach(point -> taken.computeIfAbsent(cell(point[0], point[1]), key -> new ArrayList<>(2))
+        points.forEach(point -> taken.computeIfAbsent(cell(point[0], point[1]), _ -> new ArrayList<>(2))
                 .add(point));
         return true;
     }

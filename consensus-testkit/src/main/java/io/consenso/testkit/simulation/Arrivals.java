@@ -26,13 +26,13 @@ final class Arrivals {
         }
         try {
             Envelope envelope = Envelope.parse(frame);
-            Deque<Bytes> kept = messages.computeIfAbsent(from, peer -> new HashMap<>())
-                    .computeIfAbsent(envelope.storageId(), storage -> new ArrayDeque<>());
+            Deque<Bytes> kept = messages.computeIfAbsent(from, _ -> new HashMap<>())
+                    .computeIfAbsent(envelope.storageId(), _ -> new ArrayDeque<>());
             if (kept.size() == KEPT) {
                 kept.removeFirst();
             }
             kept.add(envelope.content());
-        } catch (MalformedFrameException e) {
+        } catch (MalformedFrameException _) {
             // The replica drops it too.
         }
     }
@@ -48,6 +48,6 @@ final class Arrivals {
                 .filter(storage -> storage.getValue().contains(message))
                 .map(Map.Entry::getKey)
                 .toList();
-        return senders.size() == 1 ? OptionalLong.of(senders.get(0)) : OptionalLong.empty();
+        return senders.size() == 1 ? OptionalLong.of(senders.getFirst()) : OptionalLong.empty();
     }
 }

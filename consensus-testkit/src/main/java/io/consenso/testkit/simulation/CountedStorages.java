@@ -118,7 +118,7 @@ public final class CountedStorages {
 
     private void counts(PeerId by, PeerId peer, long storageId, Membership members, String how) {
         long listed = members.member(peer).storageId();
-        Count first = listed == 0 ? founders.computeIfAbsent(peer, name -> new Count(by, storageId)) : null;
+        Count first = listed == 0 ? founders.computeIfAbsent(peer, _ -> new Count(by, storageId)) : null;
         long expected = first == null ? listed : first.storageId;
         if (storageId != expected) {
             violations.accept(by + " counts the storage " + Long.toHexString(storageId) + " for " + peer + " (" + how

@@ -62,14 +62,14 @@ final class DiskSnapshots {
 
     void damageLatest() {
         if (!complete.isEmpty()) {
-            complete.get(complete.size() - 1).damaged = true;
+            complete.getLast().damaged = true;
         }
     }
 
     void damageLatestDescription() {
         damageLatest();
         if (!complete.isEmpty()) {
-            complete.get(complete.size() - 1).isDescriptionDamaged = true;
+            complete.getLast().isDescriptionDamaged = true;
         }
     }
 

@@ -35,7 +35,7 @@ final class KnownDamage {
     /** The groups whose logs were damaged when the storage was opened, so that the epochs are unknown, too. */
     private final Set<String> withoutEpochs = new HashSet<>();
 
-    private Consumer<String> listener = group -> {};
+    private Consumer<String> listener = _ -> {};
 
     KnownDamage(SimulatedProcess process, SimulatedDisk disk) {
         this.process = process;

@@ -99,7 +99,7 @@ final class MachineResources {
             if (closeable.isPresent()) {
                 closeable.get().close();
             }
-        } catch (IOException | UncheckedIOException | IOError e) {
+        } catch (IOException | UncheckedIOException | IOError _) {
             // The disk may have failed before, and the process is dead anyway.
             process.simulation.note("the state machine of " + process + " fails to close");
         } catch (Exception e) {

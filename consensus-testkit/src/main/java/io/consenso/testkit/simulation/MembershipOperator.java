@@ -97,7 +97,7 @@ public final class MembershipOperator {
         try {
             engine.describe(Membership.of(nodes));
             return true;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }
@@ -337,8 +337,8 @@ public final class MembershipOperator {
         Set<PeerId> added = new TreeSet<>(next.voters());
         added.removeAll(current.voters());
         PossibleVoters.Requested requested = possible.add(next.voters(), current.index());
-        CompletableFuture<Membership> future = cluster.changeMembership(leader, members -> next);
-        var unused = follow(new Request(leader, next.voters(), false, future)).whenComplete((members, failure) -> {
+        CompletableFuture<Membership> future = cluster.changeMembership(leader, _ -> next);
+        var _ = follow(new Request(leader, next.voters(), false, future)).whenComplete((_, failure) -> {
             if (failure == null) {
                 countChange(current, next, added.size());
             } else if (hasNoEffect(failure)) {
@@ -361,7 +361,7 @@ public final class MembershipOperator {
                         ? LeaderCalls.of(replica).replaceStorage(peer)
                         : CompletableFuture.failedFuture(
                                 new ConsensusException.ChangeRefused("the members have changed")));
-        var unused = follow(new Request(leader, current.voters(), true, future)).whenComplete((members, failure) -> {
+        var _ = follow(new Request(leader, current.voters(), true, future)).whenComplete((_, failure) -> {
             if (failure == null) {
                 count("replaced storages");
             }
@@ -380,7 +380,7 @@ public final class MembershipOperator {
     private CompletableFuture<?> follow(Request made) {
         request = Optional.of(made);
         openRequests++;
-        var unused = made.future.whenComplete((members, failure) -> {
+        var _ = made.future.whenComplete((_, failure) -> {
             openRequests--;
             String outcome = failure == null ? "completed" : failure.getClass().getSimpleName();
             cluster.simulation().note("the request of the operator ends: " + outcome);

@@ -69,31 +69,31 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     private final List<Function<PeerId, ReplicaListener>> listeners = new ArrayList<>();
     private Function<PeerId, ? extends EngineFactory<?>> engines;
-    private Function<PeerId, ReplicaOptions> options = peer -> ReplicaOptions.defaults();
+    private Function<PeerId, ReplicaOptions> options = _ -> ReplicaOptions.defaults();
     private NodeOptions nodeOptions = DEFAULT_NODE_OPTIONS;
     private Function<PeerId, ? extends Collection<PeerId>> voters;
     private Optional<EngineFactory<?>> wrongEngine = Optional.empty();
     private List<PeerId> formWithout = List.of();
     private Set<PeerId> joining = new TreeSet<>();
     private Set<PeerId> witnesses = Set.of();
-    private BiFunction<SimulatedNode, Storage, Storage> storages = (node, simulated) -> simulated;
-    private BiFunction<SimulatedNode, Transport, Transport> transports = (node, simulated) -> simulated;
-    private BiFunction<SimulatedNode, Host, Host> hosts = (node, simulated) -> simulated;
+    private BiFunction<SimulatedNode, Storage, Storage> storages = (_, simulated) -> simulated;
+    private BiFunction<SimulatedNode, Transport, Transport> transports = (_, simulated) -> simulated;
+    private BiFunction<SimulatedNode, Host, Host> hosts = (_, simulated) -> simulated;
 
     private final Map<PeerId, MemberSetup> setups = new HashMap<>();
     private Set<MemberSetup.Kind> knownSetups = Set.of(MemberSetup.Kind.AGREED);
     private final Map<PeerId, Autopilot> autopilots = new HashMap<>();
     private Optional<Function<PeerId, WantedMembers>> wanted = Optional.empty();
-    private Function<PeerId, AutopilotOptions> autopilotOptions = peer -> AutopilotOptions.defaults();
+    private Function<PeerId, AutopilotOptions> autopilotOptions = _ -> AutopilotOptions.defaults();
     private boolean closesMachines;
-    private Consumer<PeerId> diskReplaced = peer -> {};
+    private Consumer<PeerId> diskReplaced = _ -> {};
 
     private SimulatedCluster(
             Simulation simulation, String name, EngineFactory<?> engine, int size, Function<PeerId, S> newMachine) {
         super(simulation, name, "n", size);
-        this.engines = peer -> engine;
+        this.engines = _ -> engine;
         this.newMachine = newMachine;
-        this.voters = peer -> peers();
+        this.voters = _ -> peers();
         nodes().forEach(SimulatedNode::setInCluster);
         peers().forEach(peer -> programReplica(peer));
     }
@@ -101,7 +101,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     /** Creates replicas named n1, n2 and so on. They begin at {@link #start()}. */
     public static <S extends ReplicatedState> SimulatedCluster<S> of(
             Simulation simulation, EngineFactory<?> engine, int size, Supplier<S> machines) {
-        return ofEach(simulation, engine, size, peer -> machines.get());
+        return ofEach(simulation, engine, size, _ -> machines.get());
     }
 
     /** As {@link #of}, but the function makes the state machine of each member. */
@@ -121,7 +121,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     /** Sets the options of replicas that start from now on. */
     public SimulatedCluster<S> options(ReplicaOptions bounds) {
-        return options(peer -> bounds);
+        return options(_ -> bounds);
     }
 
     /** As {@link #options(ReplicaOptions)}, but different for each member. */
@@ -202,7 +202,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     /** Calls {@link Autopilot#close} on this member. The future fails if the member is down or crashes meanwhile. */
     public CompletableFuture<Boolean> closeAutopilot(PeerId peer) {
-        return call(peer, replica -> {
+        return call(peer, _ -> {
             autopilot(peer).ifPresent(Autopilot::close);
             return CompletableFuture.completedFuture(true);
         });
@@ -483,7 +483,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         Collection<PeerId> founders = hasOtherVoters ? otherVoters(node.peer()) : voters.apply(node.peer());
         Replica.Builder builder = node.runtime(() -> Node.start(
                         transports.apply(node, node.transport()),
-                        self -> storages.apply(node, node.storage()),
+                        _ -> storages.apply(node, node.storage()),
                         nodeOptions,
                         hosts.apply(node, node.host())))
                 .replica(name())
@@ -528,7 +528,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         }
         List<PeerId> others = new ArrayList<>(peers());
         if (number % 3 == 1) {
-            others.remove(peers().get(self.equals(peers().get(0)) ? 1 : 0));
+            others.remove(peers().get(self.equals(peers().getFirst()) ? 1 : 0));
         } else {
             others.add(PeerId.of("unknown"));
         }

@@ -365,15 +365,15 @@ public final class SimulatedDisk {
     }
 
     MemoryLog log(String group) {
-        return logs.computeIfAbsent(group, key -> new MemoryLog());
+        return logs.computeIfAbsent(group, _ -> new MemoryLog());
     }
 
     MemoryLog safeLog(String group) {
-        return safeLogs.computeIfAbsent(group, key -> new MemoryLog());
+        return safeLogs.computeIfAbsent(group, _ -> new MemoryLog());
     }
 
     DiskSnapshots snapshots(String group) {
-        return snapshots.computeIfAbsent(group, key -> new DiskSnapshots());
+        return snapshots.computeIfAbsent(group, _ -> new DiskSnapshots());
     }
 
     void remove(String group) {

@@ -176,7 +176,7 @@ public final class SimulatedNode {
 
     private static <T extends @Nullable Object> void answer(
             SimulatedProcess callee, CompletableFuture<T> inside, CompletableFuture<T> outside) {
-        CompletableFuture<T> unused = inside.whenComplete((value, thrown) -> {
+        CompletableFuture<T> _ = inside.whenComplete((value, thrown) -> {
             // A result that a dying process produces never leaves it.
             if (callee.isAlive()) {
                 callee.forget(outside);

@@ -130,7 +130,7 @@ final class SimulatedProcess {
             }
             Suspension waiting = simulation.suspension();
             waiting.endAt(end);
-            var unused = future.whenComplete((result, thrown) -> waiting.endAt(simulation.now()));
+            var _ = future.whenComplete((_, _) -> waiting.endAt(simulation.now()));
             simulation.suspend(waiting);
         }
     }

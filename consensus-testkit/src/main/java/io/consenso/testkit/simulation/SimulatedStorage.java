@@ -27,7 +27,7 @@ final class SimulatedStorage implements Storage {
     private final Map<String, SimulatedSnapshots> snapshots = new LinkedHashMap<>();
     private final Optional<String> damage;
     private final KnownDamage known;
-    private Consumer<CompactionAdvice> advised = advice -> {};
+    private Consumer<CompactionAdvice> advised = _ -> {};
     private @Nullable IOException failure;
     private boolean closed;
 

@@ -126,7 +126,7 @@ final class SimulatedTransport implements Transport {
 
     /** Records the frames that arrive for this group from now on. */
     Arrivals watch(String group) {
-        return watched.computeIfAbsent(group, name -> new Arrivals());
+        return watched.computeIfAbsent(group, _ -> new Arrivals());
     }
 
     void arrived(String group, PeerId from, Bytes frame) {

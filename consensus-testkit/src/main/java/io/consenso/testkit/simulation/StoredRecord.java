@@ -69,7 +69,8 @@ record StoredRecord(boolean isInGroup, Optional<Long> storageId, Map<PeerId, Lon
         }
         for (ByteString encoded : state.getField(PEERS).getLengthDelimitedList()) {
             UnknownFieldSet peer = UnknownFieldSet.parseFrom(encoded);
-            String name = peer.getField(NAME).getLengthDelimitedList().get(0).toStringUtf8();
+            String name =
+                    peer.getField(NAME).getLengthDelimitedList().getFirst().toStringUtf8();
             id(peer, STORAGE).ifPresent(id -> founders.put(PeerId.of(name), id));
         }
         return founders;

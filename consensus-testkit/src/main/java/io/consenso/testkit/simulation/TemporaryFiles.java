@@ -76,7 +76,7 @@ public final class TemporaryFiles implements AutoCloseable {
                 }
             }
             return to;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return to;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -42,7 +42,7 @@ record EngineLabels<M>(EngineFactory.Codec<M> codec, Function<? super M, String>
         }
         try {
             return text.apply(codec.decode(Envelope.content(frame)));
-        } catch (MalformedFrameException e) {
+        } catch (MalformedFrameException _) {
             return UNKNOWN;
         }
     }

@@ -30,7 +30,7 @@ public final class Trace {
     private final @Nullable TraceStore store;
     // Accessed by key only, never iterated.
     private final Map<Long, TraceEvent> open = new HashMap<>();
-    private FrameLabels labels = (group, frame) -> "frame";
+    private FrameLabels labels = (_, _) -> "frame";
     private LongSupplier clock = () -> 0;
     private long hash = 0x9E3779B97F4A7C15L;
     private long events;

@@ -26,8 +26,8 @@ public final class Campaign {
     private int threads = 1;
     private int failuresMax = 1;
     private BooleanSupplier stop = () -> false;
-    private Consumer<TrialReport> progress = soFar -> {};
-    private Consumer<TrialFailure> failed = failure -> {};
+    private Consumer<TrialReport> progress = _ -> {};
+    private Consumer<TrialFailure> failed = _ -> {};
 
     /** Creates a campaign of one trial. Default: new seeds without a limit. */
     public Campaign(Trial<?> trial) {
@@ -144,7 +144,7 @@ public final class Campaign {
         while (worker.isAlive()) {
             try {
                 worker.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupted = true;
             }
         }

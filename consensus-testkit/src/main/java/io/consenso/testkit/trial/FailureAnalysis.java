@@ -38,7 +38,7 @@ final class FailureAnalysis<S extends ReplicatedState> {
         FaultSchedule few = FaultSchedules.shrink(first.schedule, this::failsAlike, RUNS_MAX);
         Trace trace = Trace.recordingLast(EVENTS_DRAWN);
         Optional<FailedRun> again = failedRun(few, trace);
-        Optional<Path> picture = again.map(last -> draw(trace, few));
+        Optional<Path> picture = again.map(_ -> draw(trace, few));
         return new TrialFailure(seed, few, picture, message(few, again, picture), first.why);
     }
 

@@ -67,7 +67,7 @@ public final class ReleaseSamples {
 
     /** Returns the samples of one group in this directory. All have the same protocol. */
     public static ReleaseSamples in(Path directory, EngineFactory<?> engine) {
-        return new ReleaseSamples(directory.toAbsolutePath(), engine, replica -> 0, query -> false);
+        return new ReleaseSamples(directory.toAbsolutePath(), engine, _ -> 0, _ -> false);
     }
 
     /**

@@ -101,7 +101,7 @@ record Replay(String command, String seedFlag, String scheduleFlag) {
                     .results()
                     .map(module -> module.group(1).strip().replaceAll("^\\./|/(pom\\.xml)?$", ""))
                     .toList();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

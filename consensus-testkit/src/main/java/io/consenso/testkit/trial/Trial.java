@@ -99,10 +99,10 @@ public final class Trial<S extends ReplicatedState> {
     private boolean hasAutopilot;
     private List<Integer> clients = List.of(2, 4, 8);
     private Workload workload = Workload.commands(random -> Bytes.ofLong(random.nextLong()));
-    private Predicate<Workload.Request> isRetried = command -> false;
+    private Predicate<Workload.Request> isRetried = _ -> false;
     private Optional<Supplier<? extends Model<?>>> model = Optional.empty();
     private boolean checksLinearizability = true;
-    private Consumer<? super S> onDiskFailure = state -> {};
+    private Consumer<? super S> onDiskFailure = _ -> {};
     private boolean comparesWholeStates;
     private UnaryOperator<FaultOptions> faults = UnaryOperator.identity();
     private final List<Function<Function<PeerId, Log>, ? extends EngineObserver<?>>> observers = new ArrayList<>();
@@ -115,8 +115,8 @@ public final class Trial<S extends ReplicatedState> {
     private Duration faultyFor = Duration.ofSeconds(20);
     private Duration electionTimeout = Duration.ofSeconds(1);
     private Optional<Function<EngineLimits, ? extends EngineFactory<?>>> engines = Optional.empty();
-    private IntFunction<Optional<? extends EngineFactory<?>>> wrongEngine = voters -> Optional.empty();
-    private ToLongFunction<? super S> digest = state -> 0;
+    private IntFunction<Optional<? extends EngineFactory<?>>> wrongEngine = _ -> Optional.empty();
+    private ToLongFunction<? super S> digest = _ -> 0;
 
     private Trial(EngineFactory<?> engine, Function<RandomGenerator, Function<Supplier<Path>, S>> machines) {
         this.engine = engine;
@@ -130,7 +130,7 @@ public final class Trial<S extends ReplicatedState> {
      * <p>The version of the group rises every few seconds. To choose the versions, use {@link #ofUpgrade}.
      */
     public static <S extends ReplicatedState> Trial<S> of(EngineFactory<?> engine, Supplier<S> machine) {
-        return ofVarying(engine, random -> machine);
+        return ofVarying(engine, _ -> machine);
     }
 
     /**
@@ -189,7 +189,7 @@ public final class Trial<S extends ReplicatedState> {
      * not synced.
      */
     public static <S extends ReplicatedState> Trial<S> inDirectory(EngineFactory<?> engine, Function<Path, S> machine) {
-        return new Trial<>(engine, random -> directory -> machine.apply(directory.get()));
+        return new Trial<>(engine, _ -> directory -> machine.apply(directory.get()));
     }
 
     /**
@@ -200,7 +200,7 @@ public final class Trial<S extends ReplicatedState> {
             EngineFactory<?> engine, Function<RandomGenerator, Supplier<S>> machines) {
         return new Trial<>(engine, random -> {
             Supplier<S> drawn = machines.apply(random);
-            return directory -> drawn.get();
+            return _ -> drawn.get();
         });
     }
 

@@ -24,12 +24,12 @@ public interface Workload {
 
     /** Returns a workload of commands that all affect the same object. */
     static Workload commands(Function<RandomGenerator, Bytes> command) {
-        return (random, client) -> Request.command("", command.apply(random));
+        return (random, _) -> Request.command("", command.apply(random));
     }
 
     /** Returns a workload of random commands for a {@link io.consenso.TypedStateMachine}. */
     static <C> Workload commands(Schema<C, ?, ?, ?> schema, Function<RandomGenerator, ? extends C> command) {
-        return (random, client) -> Request.command("", schema, command.apply(random));
+        return (random, _) -> Request.command("", schema, command.apply(random));
     }
 
     /**

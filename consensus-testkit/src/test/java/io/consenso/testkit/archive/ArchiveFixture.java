@@ -103,8 +103,7 @@ abstract class ArchiveFixture {
     }
 
     String newestSnapshot() throws IOException {
-        try (InputStream in =
-                history.snapshots().get(history.snapshots().size() - 1).open()) {
+        try (InputStream in = history.snapshots().getLast().open()) {
             return Bytes.wrap(in.readAllBytes()).toUtf8();
         }
     }

@@ -53,8 +53,8 @@ class ArchiveTest extends ArchiveFixture {
             }
             long last = base;
             for (; intact.contains(last + 1); last++) {
-                assertThat(history.entriesAfter(last).get(0))
-                        .isEqualTo(entries(last + 1, last + 1).get(0));
+                assertThat(history.entriesAfter(last).getFirst())
+                        .isEqualTo(entries(last + 1, last + 1).getFirst());
                 assertThat(history.locate(Moment.ofTime(last * 1000 + 999))).isEqualTo(at(last));
                 assertThat(history.locate(Moment.ofIndex(last + 1))).isEqualTo(at(last + 1));
             }
@@ -80,7 +80,7 @@ class ArchiveTest extends ArchiveFixture {
     @Test
     void aGapIsAnErrorUntilALatePutFillsIt() throws IOException {
         append(1, 10);
-        store.setFaults((call, key) -> MemoryArchiveStore.Fault.LAND_LATE);
+        store.setFaults((_, _) -> MemoryArchiveStore.Fault.LAND_LATE);
         assertThatThrownBy(() -> append(11, 20)).isInstanceOf(IOException.class);
         store.setFailing(false);
         append(21, 30);
@@ -123,7 +123,7 @@ class ArchiveTest extends ArchiveFixture {
         snapshot(1, "a", "", large);
         assertThat(snapshot(2, "b", large)).isEqualTo(1);
         assertThat(newestSnapshot()).isEqualTo("b" + large);
-        store.delete(store.keys("-4900000/1").get(0));
+        store.delete(store.keys("-4900000/1").getFirst());
         assertThat(snapshot(3, "b", large)).isEqualTo(large.length());
         assertThat(ranges()).containsExactly("3-3");
     }
@@ -134,7 +134,7 @@ class ArchiveTest extends ArchiveFixture {
             store.objects().clear();
             SnapshotUpload upload = begin(at(1), "a", "b");
             long failingCall = store.calls() + failing;
-            store.setFaults((call, key) ->
+            store.setFaults((_, _) ->
                     store.calls() == failingCall ? MemoryArchiveStore.Fault.FAIL : MemoryArchiveStore.Fault.NONE);
             assertThatThrownBy(() -> finish(upload, "a", "b")).isInstanceOf(IOException.class);
             finish(upload, "a", "b");
@@ -221,7 +221,7 @@ class ArchiveTest extends ArchiveFixture {
         writer.append(
                 at(50),
                 List.of(new Entry(
-                        51, 1, Entry.Kind.COMMANDS, entries(900, 900).get(0).payload())));
+                        51, 1, Entry.Kind.COMMANDS, entries(900, 900).getFirst().payload())));
         assertThatThrownBy(() -> chosen(null, Moment.LATEST)).hasMessageContaining("several");
         writer.heartbeat(51, Moment.parse("2999-01-01").timeMillis());
         assertThatThrownBy(() -> chosen(Moment.format(95_000), Moment.LATEST)).hasMessageContaining("several");

@@ -27,7 +27,7 @@ class ReadAheadTest extends ArchiveFixture {
     private final ReadAheadStore reader = new ReadAheadStore(store);
     private final Queue<String> read = new ConcurrentLinkedQueue<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    private volatile Predicate<String> fails = key -> false;
+    private volatile Predicate<String> fails = _ -> false;
     private volatile long latencyNanos = 100_000;
 
     @BeforeEach
@@ -83,7 +83,7 @@ class ReadAheadTest extends ArchiveFixture {
     @Test
     void aStoreThatRefusesOtherThreadsIsReadWhole() throws IOException {
         Thread caller = Thread.currentThread();
-        fails = key -> !Thread.currentThread().equals(caller);
+        fails = _ -> !Thread.currentThread().equals(caller);
         assertThat(logAfter(0)).isEqualTo(entries(1, 300));
     }
 
@@ -100,7 +100,7 @@ class ReadAheadTest extends ArchiveFixture {
 
     @Test
     void damageIsReportedAndAnotherCopyIsUsed() throws IOException {
-        String key = store.keys("-150-").get(0);
+        String key = store.keys("-150-").getFirst();
         store.damage(key);
         assertThat(ranges()).containsExactly("0-149");
         assertThat(threads).hasSizeGreaterThan(1);
@@ -116,7 +116,7 @@ class ReadAheadTest extends ArchiveFixture {
         assertThat(newestSnapshot()).isEqualTo(String.join("", files));
         assertThat(threads).hasSizeGreaterThan(1);
         read.clear();
-        try (InputStream in = history.snapshots().get(0).open()) {
+        try (InputStream in = history.snapshots().getFirst().open()) {
             assertThat(in.read()).isEqualTo('f');
         }
         reader.close();

@@ -71,7 +71,7 @@ class RetentionTest extends ArchiveFixture {
     @Test
     void anIncompleteSnapshotDoesNotReplaceOlderOnes() throws IOException {
         run(0, 300);
-        store.delete(store.keys("0180/").get(0));
+        store.delete(store.keys("0180/").getFirst());
         writer.expire(300_000, 1000);
         assertThat(ranges()).containsExactly("160-300");
     }
@@ -81,7 +81,7 @@ class RetentionTest extends ArchiveFixture {
         run(0, 300);
         String shared = store.keys(
                         "-" + HexFormat.of().toHexDigits(Bytes.ofUtf8("shared").crc32c()))
-                .get(0);
+                .getFirst();
         store.damage(shared);
         assertThatThrownBy(() -> writer.expire(300_000, 1000)).hasMessageContaining(shared + " is damaged");
         assertThat(ranges()).containsExactly("0-300");
@@ -127,7 +127,7 @@ class RetentionTest extends ArchiveFixture {
             store.objects().clear();
             run(0, 300);
             long due = store.calls() + delay;
-            store.setFaults((call, key) -> {
+            store.setFaults((_, _) -> {
                 if (store.calls() >= due) {
                     store.setFailing(false);
                     writer.expire(300_000, 1000);
@@ -156,7 +156,7 @@ class RetentionTest extends ArchiveFixture {
         snapshot(1, "old");
         SnapshotUpload slow = begin(at(301), "old");
         run(0, 300);
-        store.setFaults((call, key) -> {
+        store.setFaults((call, _) -> {
             if (call == MemoryArchiveStore.Call.DELETE) {
                 store.setFailing(false);
                 assertThat(finish(slow, "old")).isZero();
@@ -186,7 +186,7 @@ class RetentionTest extends ArchiveFixture {
         writer.expire(160_000, 1000);
         assertThat(ranges()).containsExactly("0-65");
         run(160, 400);
-        String lastHead = store.keys("kv_a1-0/chunks/0000000000000000060/").get(0);
+        String lastHead = store.keys("kv_a1-0/chunks/0000000000000000060/").getFirst();
         Bytes intact = store.objects().get(lastHead);
         store.damage(lastHead);
         assertThatThrownBy(() -> writer.expire(400_000, 1000)).hasMessageContaining(lastHead);

@@ -93,7 +93,7 @@ class TimeSearchTest extends ArchiveFixture {
         finish(begin(new LogPoint(9, 2000), "state"), "state");
         writer.heartbeat(9, 90_000);
         assertThat(indexAt(30_000)).isEqualTo(3);
-        store.delete(store.keys("/log/").get(0));
+        store.delete(store.keys("/log/").getFirst());
         assertThat(indexAt(30_000)).isEqualTo(9);
     }
 }

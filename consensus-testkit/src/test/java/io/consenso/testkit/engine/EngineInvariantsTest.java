@@ -160,7 +160,7 @@ class EngineInvariantsTest {
         assertThat(majority.isQuorum(THREE, Set.of(N1, PeerId.of("unknown")))).isFalse();
         assertThat(majority.isQuorum(THREE, Set.of(N1, N3))).isTrue();
 
-        ProtocolInvariants<String> one = majority.withQuorum((membership, peers) -> peers.contains(N1));
+        ProtocolInvariants<String> one = majority.withQuorum((_, peers) -> peers.contains(N1));
         invariants.quorum(one::isQuorum);
         propose(N1, 1, "a");
         put(N1, entry(1, 1, "a"));

@@ -66,13 +66,13 @@ class EngineScriptsTest {
     void everyScriptOfTheFolderIsATest() throws Throwable {
         List<DynamicTest> tests = files(GREETING);
         assertThat(tests).extracting(DynamicTest::getDisplayName).containsExactly("b.txt");
-        tests.get(0).getExecutable().execute();
+        tests.getFirst().getExecutable().execute();
     }
 
     @Test
     void aDifferenceIsShown() throws IOException {
         List<DynamicTest> tests = files(GREETING.replace("text=thanks", "text=go away"));
-        assertThatThrownBy(() -> tests.get(0).getExecutable().execute())
+        assertThatThrownBy(() -> tests.getFirst().getExecutable().execute())
                 .isInstanceOf(AssertionError.class)
                 .hasMessageStartingWith("b.txt:10: ")
                 .hasMessageContaining("- " + "    n2>n1 Word text=go away\n+ " + "    n2>n1 Word text=thanks\n")

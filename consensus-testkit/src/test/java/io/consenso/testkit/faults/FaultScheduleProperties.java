@@ -57,7 +57,7 @@ class FaultScheduleProperties {
         @Override
         public PropertyExecutionResult onFailure(PropertyExecutionResult result) {
             List<Object> sample = result.falsifiedParameters().orElseThrow();
-            assertThat(((FaultSchedule) sample.get(0)).text())
+            assertThat(((FaultSchedule) sample.getFirst()).text())
                     .matches("0s isolate (n1|leader) 0s; 0s crash (n1|leader) 0s");
             assertThat(RUNS.get()).isLessThan(RUNS_MAX);
             return result.mapToSuccessful();

@@ -45,7 +45,7 @@ class FaultSchedulesTest {
     @Test
     void aFailureWithoutFaultsIsFoundFirst() {
         AtomicInteger runs = new AtomicInteger();
-        assertThat(FaultSchedules.shrink(failing(1, 60), schedule -> runs.incrementAndGet() > 0, 500))
+        assertThat(FaultSchedules.shrink(failing(1, 60), _ -> runs.incrementAndGet() > 0, 500))
                 .isEqualTo(FaultSchedule.NONE);
         assertThat(runs).hasValue(1);
     }

@@ -124,9 +124,9 @@ class FaultsTest {
         simulation.run(Duration.ofSeconds(2).plusMillis(500));
         assertThat(faults.injected()).containsOnlyKeys(FaultKind.CRASH);
         assertThat(faults.skipped()).containsOnlyKeys(FaultKind.KILL, FaultKind.LOST_DISK);
-        assertThat(simulation.node(PEERS.get(0)).isUp()).isFalse();
+        assertThat(simulation.node(PEERS.getFirst()).isUp()).isFalse();
         simulation.run(Duration.ofMillis(600));
-        assertThat(simulation.node(PEERS.get(0)).isUp()).isTrue();
+        assertThat(simulation.node(PEERS.getFirst()).isUp()).isTrue();
     }
 
     @Test

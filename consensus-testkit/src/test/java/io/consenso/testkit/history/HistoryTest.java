@@ -21,7 +21,7 @@ class HistoryTest {
         long id = history.command(3, "x", Bytes.ofUtf8("put"));
         now = 9;
         history.ok(id, Bytes.ofUtf8("done"));
-        Operation operation = history.operations().get(0);
+        Operation operation = history.operations().getFirst();
         assertThat(operation.client()).isEqualTo(3);
         assertThat(operation.kind()).isEqualTo(Operation.Kind.COMMAND);
         assertThat(operation.key()).isEqualTo("x");

@@ -75,7 +75,7 @@ final class Script {
             }
             return state.isEmpty()
                     ? Step.of(state, Bytes.ofUtf8("empty"))
-                    : Step.of(List.copyOf(state.subList(1, state.size())), Bytes.ofUtf8(state.get(0)));
+                    : Step.of(List.copyOf(state.subList(1, state.size())), Bytes.ofUtf8(state.getFirst()));
         }
     }
 

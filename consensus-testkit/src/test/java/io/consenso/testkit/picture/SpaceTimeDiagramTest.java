@@ -129,7 +129,7 @@ class SpaceTimeDiagramTest {
     void textIsEscaped() throws Exception {
         String hostile = "</title><script>alert('x')</script> & \" ]]> \u0000 \ud800 \u202e";
         Simulation simulation = new Simulation(1, Trace.recording());
-        simulation.trace().labels((group, frame) -> hostile);
+        simulation.trace().labels((_, _) -> hostile);
         ping(simulation, LinkOptions.reliable());
         simulation.trace().note(A, hostile);
         simulation.note(hostile);
@@ -268,7 +268,7 @@ class SpaceTimeDiagramTest {
     /** Records two messages, a leader and a commit. */
     private static SpaceTimeDiagram tiny() {
         Simulation simulation = new Simulation(1, Trace.recording());
-        simulation.trace().labels((group, frame) -> frame.toUtf8());
+        simulation.trace().labels((_, frame) -> frame.toUtf8());
         LinkOptions steady = LinkOptions.reliable().withDelay(Duration.ofMillis(1), Duration.ZERO);
         ping(simulation, steady);
         simulation.trace().role(A, Role.LEADER, 1);
@@ -281,7 +281,7 @@ class SpaceTimeDiagramTest {
     /** Draws a message with this label. The life lines leave room for seventeen characters. */
     private static String labelled(String text) {
         Simulation simulation = new Simulation(1, Trace.recording());
-        simulation.trace().labels((group, frame) -> text);
+        simulation.trace().labels((_, _) -> text);
         ping(simulation, LinkOptions.reliable().withDelay(Duration.ofMillis(1), Duration.ZERO));
         return SpaceTimeDiagram.of(simulation.trace()).spacing(170).toSvg();
     }
@@ -290,14 +290,14 @@ class SpaceTimeDiagramTest {
     private static SpaceTimeDiagram eventful() {
         Simulation simulation = new Simulation(1, Trace.recording());
         Trace trace = simulation.trace();
-        trace.labels((group, frame) -> frame.toUtf8());
+        trace.labels((_, frame) -> frame.toUtf8());
         ping(simulation, LinkOptions.reliable());
         trace.role(A, Role.LEADER, 1);
         trace.leader(B, Optional.of(A), 1);
         trace.completed(trace.invoked("client 1", A, "put x"), Trace.Outcome.OK, "done");
         trace.completed(trace.invoked("client 1", A, "put y"), Trace.Outcome.UNKNOWN, "timed out");
         trace.completed(trace.invoked("client 2", B, "put z"), Trace.Outcome.FAILED, "refused");
-        long unused = trace.invoked("client 2", B, "put w");
+        long _ = trace.invoked("client 2", B, "put w");
         simulation.run(Duration.ofMillis(1));
         trace.committed(A, 4);
         trace.applied(A, 4);
@@ -326,7 +326,7 @@ class SpaceTimeDiagramTest {
 
     private static Simulation busy(Duration length, Duration failure) {
         Simulation simulation = new Simulation(1, Trace.recording());
-        simulation.trace().labels((group, frame) -> frame.toUtf8());
+        simulation.trace().labels((_, frame) -> frame.toUtf8());
         ping(simulation, LinkOptions.reliable());
         simulation.after(failure, () -> simulation.trace().failure("made up"));
         long end = simulation.now() + length.toNanos();

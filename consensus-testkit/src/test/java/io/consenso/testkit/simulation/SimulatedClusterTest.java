@@ -135,7 +135,7 @@ class SimulatedClusterTest {
         Map<PeerId, OwnStorage> storages = new LinkedHashMap<>();
         SimulatedCluster<JournalMachine> cluster = SimulatedCluster.of(
                         simulation, new FixedLeader(), 3, JournalMachine::new)
-                .storage((node, simulated) -> storages.computeIfAbsent(node.peer(), peer -> new OwnStorage(node))
+                .storage((node, simulated) -> storages.computeIfAbsent(node.peer(), _ -> new OwnStorage(node))
                         .opened(simulated))
                 .start();
         cluster.awaitLeader(SOON);
@@ -282,7 +282,7 @@ class SimulatedClusterTest {
 
     private Simulation underFaults(long seed) {
         SimulatedCluster<JournalMachine> cluster = cluster(seed);
-        Simulation simulation = simulations.get(simulations.size() - 1);
+        Simulation simulation = simulations.getLast();
         simulation.network().options(LinkOptions.hostile());
         FaultOptions options = FaultOptions.everything(1)
                 .withPace(Duration.ofMillis(700), Duration.ofMillis(500))
@@ -347,7 +347,7 @@ class SimulatedClusterTest {
         void start() {
             String command = "command " + next++;
             PeerId peer = cluster.peers().get(random.nextInt(cluster.peers().size()));
-            var unused = cluster.propose(peer, Bytes.ofUtf8(command)).whenComplete((reply, thrown) -> {
+            var _ = cluster.propose(peer, Bytes.ofUtf8(command)).whenComplete((_, thrown) -> {
                 if (thrown == null) {
                     acknowledged.add(command);
                 } else if (thrown instanceof ConsensusException e && !e.mayBeApplied()) {

@@ -180,7 +180,7 @@ class SimulatedNetworkTest {
 
     @Test
     void theFilterDecidesAboutEachFrame() {
-        network.filter((from, to, group, frame) ->
+        network.filter((_, _, _, frame) ->
                 frame.toUtf8().equals("2") ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
         sendNumbered(A, B, 4);
         run();
@@ -240,13 +240,12 @@ class SimulatedNetworkTest {
     @Test
     void aGroupHasOneReceiver() {
         Transport transport = simulation.node(A).transport();
-        assertThatThrownBy(() -> transport.subscribe(GROUP, (from, frame) -> {}))
-                .isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> transport.subscribe(GROUP, (_, _) -> {})).isInstanceOf(IllegalStateException.class);
         transport.unsubscribe(GROUP);
         send(B, A, "1");
         run();
         assertThat(events).isEmpty();
-        transport.subscribe(GROUP, (from, frame) -> events.add("new"));
+        transport.subscribe(GROUP, (_, _) -> events.add("new"));
         send(B, A, "2");
         run();
         assertThat(events).containsExactly("new");

@@ -87,7 +87,7 @@ class SimulatedNodeTest {
         node.onDeath(how -> seen.add("second " + how));
         node.kill();
         assertThat(seen).containsExactly("first " + Death.POWER_LOST, "second " + Death.KILLED);
-        assertThatThrownBy(() -> node.onDeath(how -> {})).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> node.onDeath(_ -> {})).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
@@ -148,7 +148,7 @@ class SimulatedNodeTest {
     private WeakReference<byte[]> stateInATimer() {
         byte[] state = new byte[1];
         node.host().lane("timers").after(Duration.ofHours(1).toNanos(), () -> state[0]++);
-        node.storage().onSnapshotNeeded(group -> state[0]++);
+        node.storage().onSnapshotNeeded(_ -> state[0]++);
         return new WeakReference<>(state);
     }
 }

@@ -118,7 +118,7 @@ class SimulatedStorageTest {
     @Test
     void codeAfterAWriteDoesNotRunIfTheProcessCrashesDuringIt() {
         List<String> sent = new ArrayList<>();
-        simulation.node(PeerId.of("b")).transport().subscribe("g", (from, frame) -> sent.add(frame.toUtf8()));
+        simulation.node(PeerId.of("b")).transport().subscribe("g", (_, frame) -> sent.add(frame.toUtf8()));
         node.host().lane("log").execute(() -> {
             write(put(1));
             node.transport().send("g", PeerId.of("b"), Frame.of(Bytes.ofUtf8("durable")));
@@ -160,7 +160,7 @@ class SimulatedStorageTest {
             done.add(simulation.now() - start);
         });
         simulation.run(Duration.ofSeconds(6));
-        assertThat(done.get(0)).isBetween(5_000_000_000L, 5_100_000_000L);
+        assertThat(done.getFirst()).isBetween(5_000_000_000L, 5_100_000_000L);
     }
 
     @Test

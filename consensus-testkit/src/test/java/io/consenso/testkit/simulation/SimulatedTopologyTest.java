@@ -146,7 +146,7 @@ class SimulatedTopologyTest {
 
     @Test
     void aFilterDropsOneKindOfFrame() {
-        network.filter((from, to, group, frame) ->
+        network.filter((_, _, _, frame) ->
                 frame.toUtf8().startsWith("vote") ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
         send(A, B, "vote 1");
         send(A, B, "append 1");

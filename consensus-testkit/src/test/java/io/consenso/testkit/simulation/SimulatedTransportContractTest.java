@@ -29,7 +29,7 @@ class SimulatedTransportContractTest extends TransportContract {
             try {
                 simulation.runUntil(condition, Duration.ofSeconds(10));
                 threw = false;
-            } catch (SimulationFailure receiverThrew) {
+            } catch (SimulationFailure _) {
                 // Only records the error. The simulation continues.
                 threw = true;
             }

@@ -69,7 +69,7 @@ class SimulationTest {
     @Test
     void anExceptionInATaskStopsTheRunAndReportsTheSeed() {
         Simulation simulation = new Simulation(42);
-        simulation.node(PEERS.get(0)).host().lane("loop").execute(() -> {
+        simulation.node(PEERS.getFirst()).host().lane("loop").execute(() -> {
             throw new IllegalStateException("boom");
         });
         assertThatThrownBy(() -> simulation.run(Duration.ofSeconds(1)))
@@ -101,7 +101,7 @@ class SimulationTest {
     @Test
     void aCheckAlsoSeesWhatATaskDidBeforeItBlocked() {
         Simulation simulation = new Simulation(1);
-        SimulatedNode node = simulation.node(PEERS.get(0));
+        SimulatedNode node = simulation.node(PEERS.getFirst());
         List<String> done = new ArrayList<>();
         List<Integer> sizes = new ArrayList<>();
         simulation.afterEachEvent(() -> sizes.add(done.size()));
@@ -118,7 +118,7 @@ class SimulationTest {
     void nothingHappensOnceClosed() {
         Simulation simulation = new Simulation(1);
         List<String> done = new ArrayList<>();
-        SimulatedNode node = simulation.node(PEERS.get(0));
+        SimulatedNode node = simulation.node(PEERS.getFirst());
         simulation.after(Duration.ZERO, () -> done.add("action"));
         node.host().lane("log").execute(() -> {
             try {
@@ -141,7 +141,7 @@ class SimulationTest {
         int threads = 0;
         for (int seed = 0; seed < 3_000; seed++) {
             try (Simulation simulation = new Simulation(seed)) {
-                SimulatedNode node = simulation.node(PEERS.get(0));
+                SimulatedNode node = simulation.node(PEERS.getFirst());
                 for (int lane = 0; lane < 5; lane++) {
                     node.host().lane("log").execute(() -> node.takes(Duration.ofHours(1)));
                 }

@@ -86,7 +86,7 @@ class SameTraceTest {
     private static void propose(
             Simulation simulation, SimulatedCluster<JournalMachine> cluster, RandomGenerator random) {
         PeerId peer = cluster.peers().get(random.nextInt(3));
-        var unused = cluster.propose(peer, Bytes.ofLong(random.nextLong()));
+        var _ = cluster.propose(peer, Bytes.ofLong(random.nextLong()));
         simulation.after(Duration.ofMillis(random.nextInt(40)), () -> propose(simulation, cluster, random));
     }
 

@@ -34,8 +34,8 @@ class TraceTest {
 
     @Test
     void aFrameHasBothEndsUnderOneId() {
-        Trace trace = gossip(Trace.recording(), simulation -> {});
-        TraceEvent arrived = only(trace, Kind.DELIVERED).get(0);
+        Trace trace = gossip(Trace.recording(), _ -> {});
+        TraceEvent arrived = only(trace, Kind.DELIVERED).getFirst();
         TraceEvent left = only(trace, Kind.SENT).stream()
                 .filter(sent -> sent.id() == arrived.id())
                 .findFirst()
@@ -62,8 +62,8 @@ class TraceTest {
     @Test
     void framesCarryTheirLabels() {
         Trace trace = Trace.recording();
-        trace.labels((group, frame) -> "Gossip bytes=" + frame.length());
-        gossip(trace, simulation -> {});
+        trace.labels((_, frame) -> "Gossip bytes=" + frame.length());
+        gossip(trace, _ -> {});
         assertThat(only(trace, Kind.DELIVERED))
                 .isNotEmpty()
                 .allMatch(event -> event.text().startsWith("Gossip bytes="));
@@ -72,10 +72,10 @@ class TraceTest {
     @Test
     void aTraceWithOnlyAHashRecordsNothing() {
         Trace trace = Trace.hashOnly();
-        trace.labels((group, frame) -> {
+        trace.labels((_, _) -> {
             throw new AssertionError("asked");
         });
-        gossip(trace, simulation -> trace.role(A, Role.LEADER, 1));
+        gossip(trace, _ -> trace.role(A, Role.LEADER, 1));
         assertThat(trace.events()).isGreaterThan(100);
         assertThat(trace.recorded()).isEmpty();
         assertThat(trace.lines()).isEmpty();
@@ -83,7 +83,7 @@ class TraceTest {
 
     @Test
     void textForReadersDoesNotChangeTheHash() {
-        Trace silent = gossip(Trace.recording(), simulation -> {});
+        Trace silent = gossip(Trace.recording(), _ -> {});
         Trace recorded = gossip(Trace.recording(), TraceTest::tellEverything);
         assertThat(recorded.hash()).isEqualTo(silent.hash());
         assertThat(recorded.lines()).hasSize(silent.lines().size() + 13);
@@ -92,18 +92,19 @@ class TraceTest {
     @Test
     void aNoteOfTheSimulationChangesTheHash() {
         assertThat(gossip(Trace.hashOnly(), simulation -> simulation.note("x")).hash())
-                .isNotEqualTo(gossip(Trace.hashOnly(), simulation -> {}).hash());
+                .isNotEqualTo(gossip(Trace.hashOnly(), _ -> {}).hash());
     }
 
     @Test
     void operationsAndFaultsKnowTheirBeginning() {
         Trace trace = gossip(Trace.recording(), TraceTest::tellEverything);
-        TraceEvent completed = only(trace, Kind.COMPLETED).get(0);
+        TraceEvent completed = only(trace, Kind.COMPLETED).getFirst();
         assertThat(completed.node()).isEqualTo("client 1");
         assertThat(completed.peer()).isEqualTo("b");
         assertThat(completed.text()).isEqualTo("UNKNOWN timed out");
-        assertThat(completed.since()).isEqualTo(only(trace, Kind.INVOKED).get(0).nanos());
-        assertThat(only(trace, Kind.FAULT_ENDED).get(0).peer()).isEqualTo("b, c");
+        assertThat(completed.since())
+                .isEqualTo(only(trace, Kind.INVOKED).getFirst().nanos());
+        assertThat(only(trace, Kind.FAULT_ENDED).getFirst().peer()).isEqualTo("b, c");
     }
 
     @Test

@@ -242,7 +242,7 @@ public final class NettyTransport implements Transport {
         InetSocketAddress parsed = Addresses.parse(address);
         try {
             connect(peer, parsed);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             // The transport is closed.
         }
     }
@@ -257,7 +257,7 @@ public final class NettyTransport implements Transport {
                         .toList();
                 Surroundings.runOnPlatformThread(HOST, () -> route.setAlternatives(parsed));
             }
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             // The transport is closed.
         }
         return true;
@@ -266,7 +266,7 @@ public final class NettyTransport implements Transport {
     private static Optional<InetSocketAddress> tryParse(String address) {
         try {
             return Optional.of(Addresses.parse(address));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -308,7 +308,7 @@ public final class NettyTransport implements Transport {
                 .filter(answering::contains)
                 .findFirst()
                 .map(Addresses::format)
-                .or(() -> addressOf(peer).filter(address -> isConnected(peer)))
+                .or(() -> addressOf(peer).filter(_ -> isConnected(peer)))
                 .ifPresent(address -> found.put(peer, address)));
         return found;
     }
@@ -381,7 +381,7 @@ public final class NettyTransport implements Transport {
             } else {
                 connection.send(group, frame);
             }
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // The transport may lose a frame, but must not throw an error to the sender.
             endpoint.counters().dropped();
         }
@@ -447,7 +447,7 @@ public final class NettyTransport implements Transport {
         try {
             loops.group().execute(task);
             return true;
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             return false;
         }
     }
@@ -495,7 +495,7 @@ public final class NettyTransport implements Transport {
             isCalledByReceiver |= LoopThread.isIn(loop);
         }
         if (isCalledByReceiver) {
-            close(endpoint.channels()).addListener(closed -> stop(loops));
+            close(endpoint.channels()).addListener(_ -> stop(loops));
         } else {
             stop(endpoint, loops);
         }

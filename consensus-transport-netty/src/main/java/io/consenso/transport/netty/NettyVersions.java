@@ -83,7 +83,7 @@ final class NettyVersions {
         Properties versions = new Properties();
         try (InputStream in = URI.create(url).toURL().openStream()) {
             versions.load(in);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             // A jar with all dependencies may lack the file.
         }
         return versions;

@@ -106,12 +106,12 @@ class FailingMemoryTest {
             FailingMemory.fail(skipped(random), 1);
             try {
                 cluster.get(one).close();
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 cluster.get(one).close();
             }
             try {
                 start(cluster, one);
-            } catch (OutOfMemoryError | BindException e) {
+            } catch (OutOfMemoryError | BindException _) {
                 start(cluster, one);
             }
             Await.sure("the failure", FailingMemory::isOver);

@@ -244,7 +244,7 @@ public final class FakePeer implements AutoCloseable {
             }
         } catch (SocketTimeoutException e) {
             throw new UncheckedIOException("still open", e);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A reset also ends the connection.
         }
     }

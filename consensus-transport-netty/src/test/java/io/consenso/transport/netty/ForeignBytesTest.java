@@ -60,7 +60,7 @@ class ForeignBytesTest {
     @Test
     void anHttpRequestEndsItsConnection() throws IOException {
         client("GET / HTTP/1.1\r\nHost: here\r\n\r\n".getBytes(US_ASCII));
-        assertThat(log.warnings("b").get(0)).contains("not a Consenso connection, the first bytes are 0x47455420");
+        assertThat(log.warnings("b").getFirst()).contains("not a Consenso connection, the first bytes are 0x47455420");
     }
 
     @Test
@@ -87,19 +87,19 @@ class ForeignBytesTest {
         try (FakePeer client = FakePeer.dial(b.localAddress())) {
             client.magic().raw(FakePeer.prefix(1 << 30, 0)).awaitClosed();
         }
-        assertThat(log.warnings("b").get(0)).contains("a frame of 1073741824 bytes exceeds the limit of 4096");
+        assertThat(log.warnings("b").getFirst()).contains("a frame of 1073741824 bytes exceeds the limit of 4096");
     }
 
     @Test
     void anOversizedFrameEndsItsConnection() throws IOException {
         afterHandshake(FakePeer.frameBytes("g", Bytes.wrap(new byte[10_000])));
-        assertThat(log.warnings("b").get(0)).contains("a frame of 10004 bytes");
+        assertThat(log.warnings("b").getFirst()).contains("a frame of 10004 bytes");
     }
 
     @Test
     void aNegativeLengthEndsItsConnection() throws IOException {
         afterHandshake(FakePeer.prefix(-1, 0));
-        assertThat(log.warnings("b").get(0)).contains("a frame of 4294967295 bytes");
+        assertThat(log.warnings("b").getFirst()).contains("a frame of 4294967295 bytes");
     }
 
     @Test
@@ -108,7 +108,7 @@ class ForeignBytesTest {
         byte[] prefix = FakePeer.prefix(headerBeyondTheEnd.length(), headerBeyondTheEnd.crc32c());
         afterHandshake(
                 Bytes.concat(List.of(Bytes.wrap(prefix), headerBeyondTheEnd)).toArray());
-        assertThat(log.warnings("b").get(0)).contains("cannot parse the frame header");
+        assertThat(log.warnings("b").getFirst()).contains("cannot parse the frame header");
     }
 
     @Test
@@ -122,7 +122,7 @@ class ForeignBytesTest {
             Await.sure("onDisconnect", () -> recorder.disconnects.equals(List.of(A)));
             assertThat(recorder.frames).containsExactly(Bytes.ofUtf8("first"));
         }
-        assertThat(log.warnings("b").get(0)).contains("connection to a", "checksum");
+        assertThat(log.warnings("b").getFirst()).contains("connection to a", "checksum");
     }
 
     private void client(byte[] bytes) throws IOException {

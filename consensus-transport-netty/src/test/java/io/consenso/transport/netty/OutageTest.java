@@ -85,7 +85,7 @@ class OutageTest {
         Map<PeerId, InetSocketAddress> byName = new HashMap<>(cluster.addresses);
         byName.put(B, InetSocketAddress.createUnresolved("b.example.invalid", 1));
         cluster.transports.put(
-                A, NettyTransport.bind(quick(NettyOptions.builder(A, byName).build()), name -> {
+                A, NettyTransport.bind(quick(NettyOptions.builder(A, byName).build()), _ -> {
                     if (isOutage) {
                         FAILURES.incrementAndGet();
                         return answer.give();

@@ -91,7 +91,7 @@ class TrafficTest {
         int frames = 2000;
         AtomicLong received = new AtomicLong();
         AtomicLong unansweredMax = new AtomicLong();
-        b.subscribe("g", (from, frame) -> {
+        b.subscribe("g", (_, _) -> {
             Await.sure("all are sent", () -> a.stats().framesSent() == frames);
             b.send("g", A, Frame.of());
             unansweredMax.accumulateAndGet(received.get() + 1 - b.stats().framesSent(), Math::max);
@@ -195,7 +195,7 @@ class TrafficTest {
         cluster.connect(options -> options, A, B);
         NettyTransport a = cluster.get(A);
         CountDownLatch flowing = new CountDownLatch(100);
-        cluster.get(B).subscribe("g", (from, frame) -> flowing.countDown());
+        cluster.get(B).subscribe("g", (_, _) -> flowing.countDown());
         AtomicBoolean enough = new AtomicBoolean();
         Bytes ballast = Bytes.wrap(new byte[5000]);
         Runnable endless = () -> {
@@ -221,7 +221,7 @@ class TrafficTest {
         cluster.connect(options -> options, A, B);
         NettyTransport b = cluster.get(B);
         AtomicBoolean isBack = new AtomicBoolean();
-        b.subscribe("g", (from, frame) -> {
+        b.subscribe("g", (_, _) -> {
             b.close();
             isBack.set(true);
         });

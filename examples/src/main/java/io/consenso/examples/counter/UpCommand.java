@@ -35,7 +35,7 @@ final class UpCommand {
         for (LaunchedNode node : launcher.nodes()) {
             try {
                 System.out.println(launcher.await("count", COUNT_TIMEOUT, () -> count(node)));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 printFailure(launcher.nodes().stream()
                         .filter(each -> !each.isRunning())
                         .findFirst()

@@ -113,9 +113,9 @@ public class LaunchedNode extends LocalProcess {
         String prefix = program + ": ";
         try {
             List<String> lines = logLines();
-            String last = lines.isEmpty() ? "" : lines.get(lines.size() - 1);
+            String last = lines.isEmpty() ? "" : lines.getLast();
             return last.startsWith(prefix) ? Optional.of(last.substring(prefix.length())) : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -161,7 +161,7 @@ public final class Launcher<N extends LaunchedNode> {
         try {
             resumePausedNodes();
             new LocalCluster<>(nodes).stop();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -180,7 +180,7 @@ public final class Launcher<N extends LaunchedNode> {
         try {
             // It prints nothing and may fail, because a node can end meanwhile.
             new ProcessBuilder(command).start().waitFor();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Without a shell, a paused node is killed after the timeout.
         }
     }

@@ -228,9 +228,7 @@ final class KvNode implements Closeable {
             requireSameLayout(settings, storage.groups());
             Transport transport = NettyTransport.bind(settings.network());
             return Node.start(
-                    settings.isSwitched() ? SwitchedTransport.around(transport) : transport,
-                    opening -> storage,
-                    limits);
+                    settings.isSwitched() ? SwitchedTransport.around(transport) : transport, _ -> storage, limits);
         } catch (Throwable t) {
             storage.close();
             throw t;

@@ -103,10 +103,7 @@ public final class KvStore implements StateMachine {
             // Until the version rises, a member with an earlier build may apply this command, too.
             return within(KvCommand.COMMAND_BYTES_MAX, decoded.op().version() <= version ? run(decoded) : NOT_A_COMMAND)
                     .encode();
-        } catch (IndexOutOfBoundsException
-                | IllegalArgumentException
-                | IllegalStateException
-                | ArithmeticException malformed) {
+        } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException | ArithmeticException _) {
             return NOT_A_COMMAND.encode();
         } finally {
             gauges.publish(map, limit);
@@ -123,7 +120,7 @@ public final class KvStore implements StateMachine {
             Reply answer = read(KvCommand.decode(decoded.arg(1)));
             long size = answer.size();
             return (size <= decoded.arg(0).toLong() ? answer : new Reply.TooLong(size)).encode();
-        } catch (IndexOutOfBoundsException | IllegalStateException malformed) {
+        } catch (IndexOutOfBoundsException | IllegalStateException _) {
             return NOT_A_COMMAND.encode();
         }
     }
@@ -244,10 +241,7 @@ public final class KvStore implements StateMachine {
             }
             Reply reply = execute(step, isAdmitted);
             return reply.size() - Reply.FRAMING_BYTES > roomBytes ? NO_ROOM_IN_REPLY : reply;
-        } catch (IndexOutOfBoundsException
-                | IllegalArgumentException
-                | IllegalStateException
-                | ArithmeticException malformed) {
+        } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException | ArithmeticException _) {
             return NOT_A_COMMAND;
         }
     }

@@ -30,7 +30,7 @@ final class LeaderTimer implements AutoCloseable {
 
     /** @param maxMemory the option {@code --maxmemory} */
     LeaderTimer(Replica replica, KvStore store, OptionalLong maxMemory) {
-        var unused = thread.scheduleWithFixedDelay(
+        var _ = thread.scheduleWithFixedDelay(
                 () -> check(replica, store, maxMemory), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 

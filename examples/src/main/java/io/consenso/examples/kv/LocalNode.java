@@ -81,7 +81,7 @@ final class LocalNode extends LaunchedNode {
                     .map(line -> line.split(":", 2))
                     .filter(field -> field.length == 2)
                     .collect(Collectors.toMap(field -> field[0], field -> field[1]));
-        } catch (JedisException e) {
+        } catch (JedisException _) {
             return Map.of();
         }
     }

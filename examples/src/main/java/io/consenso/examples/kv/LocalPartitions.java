@@ -66,7 +66,7 @@ final class LocalPartitions implements UpCluster {
     @Override
     public synchronized String start() throws IOException, InterruptedException {
         // It throws if a number is invalid.
-        var unused = Partitions.builder(KvNode.GROUP).partitions(count).copies(copies);
+        var _ = Partitions.builder(KvNode.GROUP).partitions(count).copies(copies);
         boolean isFirst = !Files.exists(members);
         Set<PeerId> listed =
                 isFirst ? Set.of() : WantedMembers.file(members).read().keySet();
@@ -86,7 +86,7 @@ final class LocalPartitions implements UpCluster {
         writeMembers();
         try {
             nodes.start(
-                    first, "leader for each partition", () -> Optional.of(true).filter(any -> serves()));
+                    first, "leader for each partition", () -> Optional.of(true).filter(_ -> serves()));
         } catch (IOException e) {
             if (isFirst) {
                 Files.delete(members);
@@ -105,7 +105,7 @@ final class LocalPartitions implements UpCluster {
             try (Jedis jedis = node.connect(1_000)) {
                 return jedis.clusterInfo().contains("cluster_state:ok")
                         && "".equals(node.info().get("problem"));
-            } catch (JedisException e) {
+            } catch (JedisException _) {
                 return false;
             }
         });

@@ -64,7 +64,7 @@ final class Page {
 
     /** Serves the page until the process ends. Returns its URL. */
     static String serve(LocalNodes local, UpCluster cluster) throws IOException {
-        var unused = new WebServer(
+        var _ = new WebServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), local.pagePort()),
                 new Page(local, cluster)::handle);
         return "http://" + LocalNodes.HOST + ":" + local.pagePort();
@@ -84,7 +84,7 @@ final class Page {
                     act(exchange, new String(exchange.getRequestBody().readNBytes(100), UTF_8));
                 default -> WebServer.answer(exchange, 404, "not found");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -152,7 +152,7 @@ final class Page {
             long start = System.nanoTime();
             cluster.write(jedis);
             return new Write((System.nanoTime() - start) / 1e6, true);
-        } catch (JedisException e) {
+        } catch (JedisException _) {
             return new Write(WRITE_MILLIS, false);
         }
     }

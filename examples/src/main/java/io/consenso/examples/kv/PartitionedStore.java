@@ -115,8 +115,8 @@ final class PartitionedStore {
         // Only now may other nodes learn the address for clients.
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         parts.<AutoCloseable>add(timer::shutdown);
-        var unused = timer.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-        var unusedCheck = timer.scheduleWithFixedDelay(this::exitIfNotLive, 0, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::exitIfNotLive, 0, 1, TimeUnit.SECONDS);
     }
 
     /** A copy that halts usually fails alone. The health tells when the node needs a new process. */

@@ -48,7 +48,7 @@ final class RetryingClient implements Closeable {
                 words,
                 progress,
                 (pipeline, word) -> pipeline.set(word.getKey(), word.getValue().toString()),
-                (word, reply) -> "OK".equals(reply));
+                (_, reply) -> "OK".equals(reply));
     }
 
     long countWrong(List<Map.Entry<String, Long>> words, Progress progress) throws IOException, InterruptedException {

@@ -123,7 +123,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     private Node open(NettyOptions network) throws IOException {
         Storage storage = RocksStorage.at(data).open(id);
         try {
-            return Node.start(NettyTransport.bind(network), opening -> storage);
+            return Node.start(NettyTransport.bind(network), _ -> storage);
         } catch (IOException | RuntimeException e) {
             storage.close();
             throw e;

@@ -173,7 +173,7 @@ public final class LockService {
     }
 
     private static void exitWith(long pid) {
-        var unused = ProcessHandle.of(pid)
+        var _ = ProcessHandle.of(pid)
                 .map(ProcessHandle::onExit)
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
                 .thenRun(() -> System.exit(1));

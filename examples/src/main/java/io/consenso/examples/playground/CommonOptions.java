@@ -101,7 +101,7 @@ final class CommonOptions {
     /** Runs the play in the simulator and returns the picture. */
     <T> String picture(Play<T> play) {
         play.faults().check(play.peers(), play.crashMillis(Timing.simulated()));
-        return new PlayRunner<>(play, line -> {}).picture(seed, commandLine());
+        return new PlayRunner<>(play, _ -> {}).picture(seed, commandLine());
     }
 
     private Path usualFile() {

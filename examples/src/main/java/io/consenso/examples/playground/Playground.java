@@ -63,8 +63,8 @@ public final class Playground implements Runnable {
         CommandLine line = new CommandLine(new Playground());
         Algorithm.ALL.forEach(algorithm -> line.addSubcommand(AlgorithmCommand.of(algorithm)));
         Arguments.configure(line, TimeUnit.MILLISECONDS).setOut(out).setErr(err);
-        line.setParameterExceptionHandler((e, arguments) -> complain(err, complaint(e)));
-        line.setExecutionExceptionHandler((e, command, parsed) -> {
+        line.setParameterExceptionHandler((e, _) -> complain(err, complaint(e)));
+        line.setExecutionExceptionHandler((e, _, _) -> {
             if (e instanceof IllegalArgumentException) {
                 return complain(err, String.valueOf(e.getMessage()));
             } else if (e instanceof IOException || e instanceof UncheckedIOException) {
@@ -79,7 +79,7 @@ public final class Playground implements Runnable {
     private static String complaint(CommandLine.ParameterException e) {
         boolean isOfPlayground = e.getCommandLine().getCommand() instanceof Playground;
         if (isOfPlayground && e instanceof CommandLine.UnmatchedArgumentException unmatched) {
-            String first = unmatched.getUnmatched().get(0);
+            String first = unmatched.getUnmatched().getFirst();
             if (!first.startsWith("-")) {
                 return "no algorithm '" + first + "'; --list names them all";
             }

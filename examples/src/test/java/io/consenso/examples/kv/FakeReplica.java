@@ -108,7 +108,7 @@ public final class FakeReplica implements AutoCloseable {
     private static void pause() {
         try {
             Thread.sleep(1);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -131,7 +131,7 @@ public final class FakeReplica implements AutoCloseable {
                 0,
                 none,
                 none,
-                Optional.ofNullable(failure).map(failed -> new Error("a\r\nrole:forged")));
+                Optional.ofNullable(failure).map(_ -> new Error("a\r\nrole:forged")));
     }
 
     @Override

@@ -37,14 +37,14 @@ class KvEngineTest {
     void aNodeServesAndRemembersAndNamesItsEngine(Protocol protocol) throws IOException {
         int port = freePort();
         KvNode.Settings settings = settings(protocol, freePort(), port);
-        try (KvNode node = KvNode.start(settings);
+        try (KvNode _ = KvNode.start(settings);
                 Jedis jedis = new Jedis("127.0.0.1", port, SOCKET_TIMEOUT_MILLIS)) {
             assertThat(jedis.set("greeting", "hello")).isEqualTo("OK");
             assertThat(jedis.info("consenso").lines())
                     .contains("engine:" + protocol.word(), "role:leader", "leader:a")
                     .anyMatch(line -> line.matches("epoch:[1-9][0-9]*"));
         }
-        try (KvNode node = KvNode.start(settings);
+        try (KvNode _ = KvNode.start(settings);
                 Jedis jedis = new Jedis("127.0.0.1", port, SOCKET_TIMEOUT_MILLIS)) {
             assertThat(jedis.get("greeting")).isEqualTo("hello");
         }
@@ -55,7 +55,7 @@ class KvEngineTest {
     void whatOneEngineWroteIsRefusedByTheOther() throws IOException {
         int peerPort = freePort();
         int port = freePort();
-        try (KvNode node = KvNode.start(settings(Protocol.RAFT, peerPort, port));
+        try (KvNode _ = KvNode.start(settings(Protocol.RAFT, peerPort, port));
                 Jedis jedis = new Jedis("127.0.0.1", port, SOCKET_TIMEOUT_MILLIS)) {
             assertThat(jedis.set("greeting", "hello")).isEqualTo("OK");
         }
@@ -106,6 +106,6 @@ class KvEngineTest {
     }
 
     private static int freePort() {
-        return LocalCluster.freePorts(1).get(0);
+        return LocalCluster.freePorts(1).getFirst();
     }
 }

@@ -112,7 +112,7 @@ class KvFloodTest {
                     return new RespClient(port);
                 }
                 Thread.sleep(20);
-            } catch (ConnectException notYet) {
+            } catch (ConnectException _) {
                 Thread.sleep(100);
             }
         }
@@ -148,7 +148,7 @@ class KvFloodTest {
             if (client.socket().isOpen() && client.reads() && client.socket().read(sink.clear()) < 0) {
                 client.socket().close();
             }
-        } catch (IOException closedByTheNode) {
+        } catch (IOException _) {
             client.socket().close();
         }
     }

@@ -272,7 +272,7 @@ class KvStoreTest {
     }
 
     private static long digest(KvStore store) {
-        return ((Reply.Int) ((Reply.Array) read(store, Op.DIGEST)).items().get(0)).value();
+        return ((Reply.Int) ((Reply.Array) read(store, Op.DIGEST)).items().getFirst()).value();
     }
 
     @Test

@@ -31,7 +31,7 @@ class PartitionedStartTest {
         try (ClusterNodes nodes = new ClusterNodes(data, "--partitions=3", "--copies=1", "--engine=paxos")) {
             nodes.startAll();
             String key = RedisClusterTest.keyOf(
-                    new Slots(3), nodes.numbers("a", "leads").get(0));
+                    new Slots(3), nodes.numbers("a", "leads").getFirst());
             nodes.call("a", a -> a.set(key, "stays"));
             ClusterNodes.IDS.forEach(nodes::stop);
             assertThatIllegalArgumentException()

@@ -90,7 +90,7 @@ class RedisClusterTest {
     }
 
     private static String keyLedBy(String id) {
-        return keyOf(SLOTS, nodes.numbers(id, "leads").get(0));
+        return keyOf(SLOTS, nodes.numbers(id, "leads").getFirst());
     }
 
     private static void fill() {
@@ -101,7 +101,7 @@ class RedisClusterTest {
         replies.forEach((key, reply) -> {
             try {
                 assertThat(reply.get()).isEqualTo("OK");
-            } catch (JedisMovedDataException e) {
+            } catch (JedisMovedDataException _) {
                 // Unlike a single call, a pipeline does not follow a leader that has changed.
                 assertThat(jedis.set(key, key)).isEqualTo("OK");
             }
@@ -135,7 +135,7 @@ class RedisClusterTest {
         await("the expiry without a write", () -> jedis.get("brief") == null);
         List<ClusterShardInfo> shards = nodes.call("b", Jedis::clusterShards);
         assertThat(shards)
-                .extracting(shard -> shard.getNodes().get(0).getId())
+                .extracting(shard -> shard.getNodes().getFirst().getId())
                 .containsExactlyElementsOf(IDS.stream()
                         .map(id -> nodes.call(id, Jedis::clusterMyId))
                         .toList());
@@ -283,7 +283,7 @@ class RedisClusterTest {
             assertThat(IntStream.range(0, SLOTS.partitions()).filter(each -> isRefused(keyOf(SLOTS, each))))
                     .containsExactlyElementsOf(held);
             assertThat(Long.parseLong(nodes.info("a", "used_memory"))).isGreaterThan(40_000);
-            assertThat(jedis.del(keyOf(SLOTS, held.get(0)))).isOne();
+            assertThat(jedis.del(keyOf(SLOTS, held.getFirst()))).isOne();
             for (int partition : held) {
                 await("room in partition " + partition, () -> !isRefused(keyOf(SLOTS, partition)));
             }

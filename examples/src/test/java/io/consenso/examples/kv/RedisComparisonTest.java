@@ -135,7 +135,7 @@ class RedisComparisonTest {
             throws IOException {
         List<List<String>> queued = new ArrayList<>();
         for (List<String> words : requests) {
-            boolean isExec = words.get(0).equalsIgnoreCase("EXEC");
+            boolean isExec = words.getFirst().equalsIgnoreCase("EXEC");
             String expected = isExec ? theirs.line() : theirs.reply();
             compare(words, isExec ? ours.line() : ours.reply(), expected, seed);
             if (expected.equals("+QUEUED\r\n")) {
@@ -156,7 +156,7 @@ class RedisComparisonTest {
 
     /** Leaves out only what differs between two servers: ids, versions, the order of keys, and the time that passed. */
     private static void compare(List<String> words, String ours, String theirs, long seed) {
-        String name = words.get(0).toUpperCase(Locale.ROOT);
+        String name = words.getFirst().toUpperCase(Locale.ROOT);
         String what = "-Dconsenso.seed=" + seed + ": " + words;
         if (name.endsWith("TTL") && ours.matches(":\\d+\r\n") && theirs.matches(":\\d+\r\n")) {
             assertThat(Long.parseLong(ours.substring(1).strip()))

@@ -16,14 +16,14 @@ class SwitchedTransportTest {
     @Test
     void noDefaultMethodHidesTheTransportOrTheReceiver() {
         List<Object> subscribed = new ArrayList<>();
-        Transport inner = (Transport) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, args) -> {
+        Transport inner = (Transport)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transport.class}, (_, _, args) -> {
                     subscribed.add(args[1]);
                     return null;
                 });
         new SwitchedTransport(inner).subscribe("kv", null);
         assertThat(inherited(SwitchedTransport.class)).isEmpty();
-        assertThat(inherited(subscribed.get(0).getClass())).isEmpty();
+        assertThat(inherited(subscribed.getFirst().getClass())).isEmpty();
     }
 
     private static List<Method> inherited(Class<?> type) {

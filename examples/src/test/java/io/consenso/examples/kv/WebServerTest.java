@@ -15,9 +15,9 @@ class WebServerTest {
     @SuppressWarnings("try") // the test uses the server through its socket
     @Test
     void noOtherSiteCanFrameAnAnswer() throws IOException {
-        int port = LocalCluster.freePorts(1).get(0);
+        int port = LocalCluster.freePorts(1).getFirst();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        try (WebServer server = new WebServer(address, exchange -> WebServer.answer(exchange, 200, "<b>"))) {
+        try (WebServer _ = new WebServer(address, exchange -> WebServer.answer(exchange, 200, "<b>"))) {
             assertThat(RespClient.exchange(port, "GET / HTTP/1.0\r\n\r\n"))
                     .containsIgnoringCase("X-Frame-Options: DENY")
                     .containsIgnoringCase("Content-Security-Policy: frame-ancestors 'none'")

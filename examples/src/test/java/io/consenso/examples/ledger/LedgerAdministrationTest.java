@@ -46,7 +46,7 @@ class LedgerAdministrationTest {
     @BeforeEach
     void fill() throws Exception {
         List<Replica> replicas = List.of(start("a", peers, Protocol.RAFT), start("b", peers, Protocol.RAFT));
-        var ledger = replicas.get(0).typed(Ledger.SCHEMA);
+        var ledger = replicas.getFirst().typed(Ledger.SCHEMA);
         ledger.propose(new Ledger.Open("ann", 1000)).get();
         ledger.propose(new Ledger.Open("bob", 0)).get();
         for (Replica replica : replicas) {
@@ -59,7 +59,7 @@ class LedgerAdministrationTest {
     @AfterEach
     void stop() throws IOException {
         while (!nodes.isEmpty()) {
-            nodes.remove(0).close();
+            nodes.removeFirst().close();
         }
     }
 

@@ -28,7 +28,7 @@ class LedgerCommandTest {
     @Tag("long")
     void theCommandsOfTheReadmeWork(@TempDir Path data) throws Exception {
         do {
-            port = LocalCluster.freePorts(3).get(0);
+            port = LocalCluster.freePorts(3).getFirst();
         } while (!LocalCluster.isFree(port + 1) || !LocalCluster.isFree(port + 2));
         LocalProcess up = start(data.resolve("up.log"), LedgerCommand.class, "up", "--port=" + port, "--data=" + data);
         try {

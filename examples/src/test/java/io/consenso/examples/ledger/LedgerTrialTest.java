@@ -39,7 +39,7 @@ class LedgerTrialTest {
     @Test
     @Tag("long")
     void upgradesToKeysUnderEveryFault() {
-        var keyed = ApplicationBuild.of(KeyedLedger.VERSION, KeyedLedger::new).withNewRequests((random, client) -> {
+        var keyed = ApplicationBuild.of(KeyedLedger.VERSION, KeyedLedger::new).withNewRequests((random, _) -> {
             int key = random.nextInt(40);
             var transfer = new Transfer("account" + key % 4, "account" + (key + 1) % 4, 3L * key, "");
             return Request.command("", KeyedLedger.SCHEMA, new KeyedLedger.Keyed("key" + key, transfer));

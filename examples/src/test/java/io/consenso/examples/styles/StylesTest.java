@@ -47,7 +47,7 @@ class StylesTest {
     @Test
     void theCookOfThePrimaryIsAskedOnce() {
         AtomicInteger asked = new AtomicInteger();
-        SimulatedCluster<Menus> cluster = start(() -> new Menus(guest -> "soup " + asked.incrementAndGet()));
+        SimulatedCluster<Menus> cluster = start(() -> new Menus(_ -> "soup " + asked.incrementAndGet()));
         assertThat(propose(cluster, "n1", "ada")).isEqualTo("soup 1");
         assertThat(propose(cluster, "n2", "ada")).isEqualTo("soup 1");
         assertThat(asked).hasValue(1);

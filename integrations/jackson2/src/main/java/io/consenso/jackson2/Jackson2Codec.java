@@ -56,12 +56,12 @@ public final class Jackson2Codec {
 
     /** Returns a codec for a class. */
     public static <T> Codec<T> of(Class<T> type) {
-        return of(type, mapper -> {});
+        return of(type, _ -> {});
     }
 
     /** Returns a codec for a type with arguments, such as {@code new TypeReference<List<Order>>() {}}. */
     public static <T> Codec<T> of(TypeReference<T> type) {
-        return of(type, mapper -> {});
+        return of(type, _ -> {});
     }
 
     /**

@@ -76,7 +76,7 @@ final class ApiClient {
                 return exchange(open, request);
             } catch (SocketTimeoutException e) {
                 throw e;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The server may close a connection at any time.
                 disconnect();
             }
@@ -144,7 +144,7 @@ final class ApiClient {
             if (closing != null) {
                 closing.tcp().close();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The socket is not used again.
         }
     }

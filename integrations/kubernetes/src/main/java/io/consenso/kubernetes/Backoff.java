@@ -28,7 +28,7 @@ final class Backoff {
 
     /** Returns the answer that has caused the pause, or empty if a request may be sent. */
     synchronized Optional<Response> refusal() {
-        return Optional.ofNullable(refusal).filter(any -> nanoClock.getAsLong() - endNanos < 0);
+        return Optional.ofNullable(refusal).filter(_ -> nanoClock.getAsLong() - endNanos < 0);
     }
 
     synchronized void record(Response response) {

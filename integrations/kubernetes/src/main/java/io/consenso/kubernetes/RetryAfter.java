@@ -55,7 +55,7 @@ final class RetryAfter {
     private static Optional<Instant> date(String text, DateTimeFormatter form) {
         try {
             return Optional.of(LocalDateTime.parse(text, form).toInstant(ZoneOffset.UTC));
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }

@@ -97,7 +97,7 @@ final class RolloutGuard {
         List<Rollout.Pod> pods = rollout.pods();
         List<Integer> missing = missing(pods).boxed().toList();
         int staying = pods.size() - missing.size();
-        boolean isExposed = !missing.isEmpty() && missing.get(0) < staying;
+        boolean isExposed = !missing.isEmpty() && missing.getFirst() < staying;
         return isExposed && (hasPartitions || staying == pods.size() / 2 + 1)
                 ? Optional.of("the group can spare no pod while those with the ordinals " + missing + " are not ready")
                 : Optional.empty();

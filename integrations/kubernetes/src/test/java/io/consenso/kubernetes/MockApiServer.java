@@ -52,7 +52,7 @@ final class MockApiServer implements AutoCloseable {
                 connections.incrementAndGet();
                 socket.setTcpNoDelay(true);
                 converse(socket);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The client has left, or the server is closed.
             }
             endedConnections.release();

@@ -61,7 +61,7 @@ final class ExchangeThreads implements Executor {
                 watch(task, startNanos);
             }
         };
-        var unused = timers.schedule(check, TURN_NANOS, TimeUnit.NANOSECONDS);
+        var _ = timers.schedule(check, TURN_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private boolean isCrowded() {

@@ -149,7 +149,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private static boolean isPath(String text) {
         try {
             return text.startsWith("/") && text.equals(new URI(text).getPath());
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return false;
         }
     }

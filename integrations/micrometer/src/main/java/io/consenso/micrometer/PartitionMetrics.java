@@ -62,15 +62,15 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
         meters.own(
                 "partitions.moving",
                 "Partitions that move or wait to; NaN unless this node leads the directory",
-                all -> count(each -> !each.target().equals(each.holders())));
+                _ -> count(each -> !each.target().equals(each.holders())));
         meters.own(
                 "partitions.leaderless",
                 "Partitions without a leader; NaN unless this node leads the directory",
-                all -> count(each -> each.leader().isEmpty()));
+                _ -> count(each -> each.leader().isEmpty()));
         meters.own(
                 "partitions.underreplicated",
                 "Partitions that lack a copy; NaN unless this node leads the directory",
-                all -> count(each -> each.missingCopies() > 0));
+                _ -> count(each -> each.missingCopies() > 0));
         removals.add(meters::removeAll);
     }
 
@@ -105,7 +105,7 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
             placement = Optional.empty();
             return Double.NaN;
         } else if (isAsking.compareAndSet(false, true)) {
-            var unused = partitions.placement().whenComplete((known, failure) -> {
+            var _ = partitions.placement().whenComplete((known, _) -> {
                 placement = Optional.ofNullable(known);
                 isAsking.set(false);
             });

@@ -33,9 +33,7 @@ record Probe(boolean isPassed, String text) {
     static Probe live(List<Subject> groups) {
         String faults = lines(
                 groups,
-                group -> group.health()
-                        .problem()
-                        .filter(problem -> !group.health().isLive()));
+                group -> group.health().problem().filter(_ -> !group.health().isLive()));
         return faults.isEmpty() ? new Probe(true, "live\n") : new Probe(false, faults);
     }
 
@@ -44,9 +42,7 @@ record Probe(boolean isPassed, String text) {
         boolean allAreNew = groups.stream().allMatch(Subject::awaitsFounding);
         String problems = groups.isEmpty()
                 ? "no replica runs\n"
-                : lines(
-                        groups,
-                        group -> group.health().problem().filter(problem -> allAreNew || !group.awaitsFounding()));
+                : lines(groups, group -> group.health().problem().filter(_ -> allAreNew || !group.awaitsFounding()));
         return problems.isEmpty()
                 ? new Probe(true, "ready\n" + lines(groups, Subject::advice))
                 : new Probe(false, problems);

@@ -37,7 +37,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Meters<Replica> meters = new Meters<>(registry, tags, replica, (fold, value) -> value);
+        Meters<Replica> meters = new Meters<>(registry, tags, replica, (_, value) -> value);
         meters.addHealth(Replica::health, one -> one.advice().isPresent());
         meters.addShared();
         meters.own("diverged.index", "The entry at which this replica differs from the majority, or 0", one ->

@@ -87,7 +87,7 @@ class CallObservationsTest {
 
     @Test
     void theObservationStopsBeforeTheCallbacks() {
-        assertThat(call(one -> one.propose(WRITE, 1).whenComplete((reply, failure) -> events.add("callback"))))
+        assertThat(call(one -> one.propose(WRITE, 1).whenComplete((_, _) -> events.add("callback"))))
                 .isCompleted();
         assertThat(events).containsExactly("start", "stop", "callback");
     }
@@ -115,7 +115,7 @@ class CallObservationsTest {
 
     @Test
     void aReadOfAViewIsObserved() {
-        assertThat(call(one -> one.read(StateView.class, view -> Bytes.EMPTY))).isDone();
+        assertThat(call(one -> one.read(StateView.class, _ -> Bytes.EMPTY))).isDone();
         assertThat(events).containsOnlyOnce("start", "stop");
     }
 

@@ -94,7 +94,7 @@ class HttpEndpointTest {
     }
 
     private void close(Replica replica) {
-        var unused = inProcess(() -> {
+        var _ = inProcess(() -> {
             replica.close();
             return true;
         });
@@ -113,7 +113,7 @@ class HttpEndpointTest {
         assertThat(request("GET /ready")).isEqualTo("200 ready\nc does not answer\n");
 
         cluster.node(self).disk().failNextWrite(new IOException("broken"));
-        var unused = cluster.propose(self, Bytes.EMPTY);
+        var _ = cluster.propose(self, Bytes.EMPTY);
         simulation.run(Duration.ofSeconds(1));
         assertThat(request("GET /live")).startsWith("503 halted: ");
         assertThat(request("GET /ready")).startsWith("503 halted: ");
@@ -122,7 +122,7 @@ class HttpEndpointTest {
     @Test
     void aReadyReplicaShowsItsHolds() throws IOException {
         cluster.node(self).disk().stall(Duration.ofSeconds(5));
-        var unused = cluster.propose(self, Bytes.EMPTY);
+        var _ = cluster.propose(self, Bytes.EMPTY);
         simulation.run(Duration.ofMillis(1_200));
         assertThat(request("GET /ready")).startsWith("200 ready\ncommands wait for a write to the disk");
     }
@@ -138,10 +138,10 @@ class HttpEndpointTest {
 
     @Test
     void anAddedProbeReplacesNoRoute() throws IOException {
-        http.probe("/health", query -> true, "up", "down");
+        http.probe("/health", _ -> true, "up", "down");
 
         for (String path : List.of("/health", "/metrics", "/live", "/livez", "/ready", "/readyz")) {
-            assertThatThrownBy(() -> http.probe(path, query -> false, "up", "down"))
+            assertThatThrownBy(() -> http.probe(path, _ -> false, "up", "down"))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining(path);
             assertThat(request("GET " + path)).startsWith("200 ");
@@ -151,7 +151,7 @@ class HttpEndpointTest {
     @Test
     void anAddedProbeNeedsAPathThatARequestCanHave() {
         for (String path : List.of("", "health", "/health?deep", "/health#a", "//health", "/a%20b", "/health ")) {
-            assertThatThrownBy(() -> http.probe(path, query -> true, "up", "down"))
+            assertThatThrownBy(() -> http.probe(path, _ -> true, "up", "down"))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining(path);
         }
@@ -159,10 +159,10 @@ class HttpEndpointTest {
 
     @Test
     void anAddedProbeRefusesNull() throws IOException {
-        assertThatNullPointerException().isThrownBy(() -> http.probe(null, query -> true, "up", "down"));
+        assertThatNullPointerException().isThrownBy(() -> http.probe(null, _ -> true, "up", "down"));
         assertThatNullPointerException().isThrownBy(() -> http.probe("/health", null, "up", "down"));
-        assertThatNullPointerException().isThrownBy(() -> http.probe("/health", query -> true, null, "down"));
-        assertThatNullPointerException().isThrownBy(() -> http.probe("/health", query -> true, "up", null));
+        assertThatNullPointerException().isThrownBy(() -> http.probe("/health", _ -> true, null, "down"));
+        assertThatNullPointerException().isThrownBy(() -> http.probe("/health", _ -> true, "up", null));
 
         assertThat(request("GET /health")).startsWith("404 ");
     }
@@ -204,7 +204,7 @@ class HttpEndpointTest {
     void aGroupThatAwaitsItsFoundingDoesNotStopARollingUpgrade() throws IOException {
         cluster.simulation().node(PeerId.of("n2"));
         WantedMembers both = () -> Map.of(self, "n1", PeerId.of("n2"), "n2");
-        var unused = inProcess(() -> Autopilot.start(second(), both));
+        var _ = inProcess(() -> Autopilot.start(second(), both));
         assertThat(request("GET /ready")).startsWith("200 ready\nsecond: waits for an answer from [n2]");
 
         close(first);

@@ -30,7 +30,7 @@ class NodeMetricsTest {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private Optional<Instant> expiry = Optional.of(Instant.ofEpochSecond(1_000));
     private final SimulatedCluster<?> cluster = SimulatedCluster.of(simulation, Raft.engine(), 1, RegisterMachine::new)
-            .transport((unused, transport) -> new ForwardingTransport(transport) {
+            .transport((_, transport) -> new ForwardingTransport(transport) {
                 @Override
                 public long framesDropped() {
                     return 7;

@@ -57,7 +57,7 @@ class PartitionMetricsTest {
         process.run(() -> {
             try {
                 Storage storage = process.storage();
-                Node node = Node.start(process.transport(), self -> storage, process.host());
+                Node node = Node.start(process.transport(), _ -> storage, process.host());
                 if (hasGroup) {
                     node.replica("of-" + id)
                             .engine(Raft.engine())
@@ -69,7 +69,7 @@ class PartitionMetricsTest {
                         .partitions(count)
                         .copies(1)
                         .engine(Raft.engine())
-                        .stateMachine(partition -> new RegisterMachine())
+                        .stateMachine(_ -> new RegisterMachine())
                         .autopilot(AutopilotOptions.defaults().withInterval(Duration.ofMillis(100)))
                         .start(node, () -> Map.copyOf(wanted));
                 PartitionMetrics metrics = new PartitionMetrics(partitions, node.self());
@@ -80,7 +80,7 @@ class PartitionMetricsTest {
                 throw new UncheckedIOException(e);
             }
         });
-        return running.get(running.size() - 1);
+        return running.getLast();
     }
 
     private void runUntil(BooleanSupplier condition) {
@@ -152,7 +152,7 @@ class PartitionMetricsTest {
         Running a = start("a");
         a.process().clock().stepWall(Duration.ofDays(30));
         runUntil(() -> value(a, "leader") == COUNT && value(a, "ready") == 1);
-        Replica copy = List.copyOf(a.partitions().replicas().values()).get(0);
+        Replica copy = List.copyOf(a.partitions().replicas().values()).getFirst();
         runUntil(a.process().call(() -> copy.propose(Bytes.EMPTY))::isDone);
         a.process().clock().stepWall(Duration.ofDays(-30));
         runUntil(() -> copy.advice().isPresent());

@@ -170,7 +170,7 @@ class ReplicaMetricsTest {
     void theStateInMemoryHasTheSizeOfItsSnapshot() {
         assertThat(values("state.bytes", "rocksdb.memtable.bytes")).containsOnly(0.0);
         cluster.await(cluster.checkpoint(leader), Duration.ofSeconds(5));
-        assertThat(values("state.bytes").get(0)).isPositive();
+        assertThat(values("state.bytes").getFirst()).isPositive();
     }
 
     @Test
@@ -263,7 +263,7 @@ class ReplicaMetricsTest {
         // Without followers, it cannot hand over first.
         cluster.peers().stream().filter(peer -> !peer.equals(leader)).forEach(cluster::crash);
         cluster.node(leader).disk().failNextWrite(new IOException("expected by the test"));
-        var unused = cluster.propose(leader, Bytes.EMPTY);
+        var _ = cluster.propose(leader, Bytes.EMPTY);
         simulation.runUntil(() -> cluster.status(leader).fault().isPresent(), Duration.ofSeconds(5));
         assertThat(values("live", "ready", "leader")).containsExactly(0.0, 0.0, 0.0);
     }

@@ -58,7 +58,7 @@ public final class ProtobufCodec {
                 return Bytes.wrap(write(message));
             } catch (IOException e) {
                 throw new CodecException(e);
-            } catch (StackOverflowError e) {
+            } catch (StackOverflowError _) {
                 throw WireCheck.tooDeep();
             }
         }

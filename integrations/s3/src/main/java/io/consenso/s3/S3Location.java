@@ -102,7 +102,7 @@ record S3Location(
             // The default chain would also ask the network.
             return new AwsRegionProviderChain(new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
                     .getRegion();
-        } catch (SdkClientException e) {
+        } catch (SdkClientException _) {
             require(endpoint != null, "it has no region; add ?region=NAME, or set AWS_REGION");
             return Region.US_EAST_1;
         }
@@ -113,7 +113,7 @@ record S3Location(
         Duration timeout;
         try {
             timeout = Quantities.parseDuration(text);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw invalid(rule);
         }
         require(timeout.toSeconds() >= 1 && timeout.toSeconds() <= 3600, rule);

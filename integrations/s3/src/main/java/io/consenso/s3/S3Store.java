@@ -149,7 +149,7 @@ final class S3Store implements ArchiveStore {
         return call(verb, key, (s3, limit) -> {
             try {
                 return Optional.of(request.send(s3, limit));
-            } catch (NoSuchKeyException e) {
+            } catch (NoSuchKeyException _) {
                 return Optional.empty();
             }
         });
@@ -158,7 +158,7 @@ final class S3Store implements ArchiveStore {
     private <T> T call(String verb, String key, Request<T> request) throws IOException {
         try {
             return send(client(), request);
-        } catch (AbortedException e) {
+        } catch (AbortedException _) {
             throw new InterruptedIOException(message(verb, key, "interrupted"));
         } catch (LinkageError e) {
             String advice = "the AWS SDK of this application is too old or incomplete; import "
@@ -185,7 +185,7 @@ final class S3Store implements ArchiveStore {
         if (System.nanoTime() - slowUntilNanos >= 0) {
             try {
                 return request.send(s3, limit(first));
-            } catch (ApiCallTimeoutException e) {
+            } catch (ApiCallTimeoutException _) {
                 // The second attempt shows whether the connection was dead or the link is slow.
             }
         }
@@ -260,7 +260,7 @@ final class S3Store implements ArchiveStore {
         try {
             return builder.requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
-        } catch (NoClassDefFoundError e) {
+        } catch (NoClassDefFoundError _) {
             // An SDK before 2.30 lacks these settings, and does not send such checksums by itself.
             return builder;
         }

@@ -175,7 +175,7 @@ class FailingServerTest {
         Future<?> server = threads.submit(() -> {
             try (Socket silent = listener.accept()) {
                 silent.getInputStream().transferTo(OutputStream.nullOutputStream());
-            } catch (SocketException expected) {
+            } catch (SocketException _) {
                 // The client resets the connection that it gives up.
             }
             return answer(listener.accept(), "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");

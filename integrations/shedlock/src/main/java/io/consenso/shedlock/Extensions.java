@@ -116,7 +116,7 @@ final class Extensions {
         LockCommand command = isLost
                 ? LockCommand.lock(name, holder, atMostMillis, Long.MAX_VALUE)
                 : LockCommand.extend(name, holder, atMostMillis);
-        var unused = sendWatched(command, number, sentNanos)
+        var _ = sendWatched(command, number, sentNanos)
                 .whenComplete((reply, failure) -> lane.execute(() -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     boolean isHalted = cause != null && !LockGroup.isTemporary(cause);

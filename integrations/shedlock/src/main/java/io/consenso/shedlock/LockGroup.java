@@ -178,12 +178,12 @@ final class LockGroup {
         if (repeatedUnlocks.tryAcquire()) {
             repeat(unlock, host.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(lockMillis, REPEAT_MILLIS_MAX)));
         } else {
-            var unused = group.propose(unlock.encode());
+            var _ = group.propose(unlock.encode());
         }
     }
 
     private void repeat(LockCommand unlock, long endNanos) {
-        var unused = group.propose(unlock.encode()).whenComplete((reply, failure) -> {
+        var _ = group.propose(unlock.encode()).whenComplete((_, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (isTemporary(cause) && endNanos - host.nanoTime() > 0) {
                 afterPause.execute(() -> repeat(unlock, endNanos));

@@ -80,7 +80,7 @@ class BlockedReplicaTest {
             CompletableFuture<Optional<SimpleLock>> extended = node.call(() -> {
                 SimpleLock lock = provider.lock(new LockConfiguration(Instant.now(), "job", ofSeconds(5), ZERO))
                         .orElseThrow();
-                var unused = replica.query(Bytes.ofUtf8("job")).thenRun(() -> node.takes(ofHours(1)));
+                var _ = replica.query(Bytes.ofUtf8("job")).thenRun(() -> node.takes(ofHours(1)));
                 node.takes(ofSeconds(1));
                 return CompletableFuture.completedFuture(lock.extend(ofSeconds(5), ZERO));
             });
@@ -99,7 +99,7 @@ class BlockedReplicaTest {
             Replica replica = cluster.replica(only).orElseThrow();
 
             node.run(() -> {
-                var unused = replica.query(Bytes.ofUtf8("job")).thenRun(() -> node.takes(ofHours(1)));
+                var _ = replica.query(Bytes.ofUtf8("job")).thenRun(() -> node.takes(ofHours(1)));
             });
             simulation.run(ofSeconds(1));
 
@@ -121,7 +121,7 @@ class BlockedReplicaTest {
             Replica replica = cluster.replica(only).orElseThrow();
 
             node.run(() -> {
-                var unused = replica.query(Bytes.ofUtf8("job")).thenRun(() -> node.takes(ofHours(1)));
+                var _ = replica.query(Bytes.ofUtf8("job")).thenRun(() -> node.takes(ofHours(1)));
             });
             simulation.run(ofSeconds(1));
 

@@ -170,7 +170,7 @@ class ConsensoLockProviderTest {
     }
 
     private void failNext(ConsensusException failure) {
-        script.add(command -> failedFuture(failure));
+        script.add(_ -> failedFuture(failure));
     }
 
     private static LockConfiguration job(Duration atMost, Duration atLeast) {
@@ -268,7 +268,7 @@ class ConsensoLockProviderTest {
     @Test
     void aRequestWithoutAnAnswerIsSkippedAfterTenSecondsAndUndone() {
         long start = now;
-        script.add(command -> applied(command).thenCompose(lost -> new CompletableFuture<>()));
+        script.add(command -> applied(command).thenCompose(_ -> new CompletableFuture<>()));
         failNext(noLeader);
         assertThat(provider.lock(job(ofMinutes(10), ofMinutes(5)))).isEmpty();
         assertThat(now - start).isEqualTo(10_000);
@@ -283,7 +283,7 @@ class ConsensoLockProviderTest {
     @Test
     void aRequestWithAnUnknownOutcomeIsUndone() {
         script.add(command ->
-                applied(command).thenCompose(lost -> failedFuture(new ConsensusException.OutcomeUnknown("lost"))));
+                applied(command).thenCompose(_ -> failedFuture(new ConsensusException.OutcomeUnknown("lost"))));
         assertThat(lock(600)).isEmpty();
         assertThat(millisLeft()).isZero();
     }
@@ -366,7 +366,7 @@ class ConsensoLockProviderTest {
                 .withMessageContaining("256 bytes");
         failNext(new ConsensusException.Halted("closed"));
         assertThatThrownBy(() -> lock(1)).isInstanceOf(LockException.class).hasMessageContaining("closed");
-        script.add(command -> completedFuture(Bytes.ofLong(1)));
+        script.add(_ -> completedFuture(Bytes.ofLong(1)));
         assertThatThrownBy(() -> lock(1)).isInstanceOf(LockException.class).hasMessageContaining("ShedLockMachine");
     }
 

@@ -120,7 +120,7 @@ class DecoratedGroupTest {
         simulation.run(AT_MOST);
 
         assertThat(lines()).singleElement().asString().contains("'job'", "may run twice", "must not block");
-        assertThat(log.list.get(0).getThrowableProxy()).isNotNull();
+        assertThat(log.list.getFirst().getThrowableProxy()).isNotNull();
         simulation.run(Duration.ofMillis(50));
         assertThat(lock(replica)).isPresent();
     }
@@ -129,7 +129,7 @@ class DecoratedGroupTest {
     void eachTimeWithoutRepliesIsLoggedOnce() {
         assertThat(lock(new Decorator())).isPresent();
         for (int i = 0; i < 2; i++) {
-            decoration = command -> replica.propose(command).thenCompose(reply -> new CompletableFuture<>());
+            decoration = command -> replica.propose(command).thenCompose(_ -> new CompletableFuture<>());
             simulation.run(AT_MOST.multipliedBy(3));
             assertThat(lines()).singleElement().asString().contains("'job'", "may run twice");
 
@@ -158,7 +158,7 @@ class DecoratedGroupTest {
     @Test
     void aCallbackOfTheDecoratorDoesNotStopTheReplica() {
         assertThat(lock(new Decorator())).isPresent();
-        decoration = command -> replica.propose(command).whenComplete((reply, failure) -> node.takes(ofHours(1)));
+        decoration = command -> replica.propose(command).whenComplete((_, _) -> node.takes(ofHours(1)));
         simulation.run(AT_MOST.multipliedBy(2));
         assertIsLocked();
     }
@@ -170,7 +170,7 @@ class DecoratedGroupTest {
         for (int step = 0; step < 20; step++) {
             node.run(() -> {
                 for (int i = 0; i < PENDING_MAX; i++) {
-                    var unused = replica.propose(OTHER).thenRun(() -> node.takes(ofHours(1)));
+                    var _ = replica.propose(OTHER).thenRun(() -> node.takes(ofHours(1)));
                 }
             });
             simulation.run(Duration.ofMillis(100));

@@ -91,14 +91,13 @@ class FullQueueTest {
 
     private void assertIsExtended(SimulatedNode node, GroupCalls group) {
         ConsensoLockProvider provider = new ConsensoLockProvider(group, node.host(), Runnable::run).withKeepAlive();
-        SimpleLock unused = ask(
-                        node, () -> provider.lock(new LockConfiguration(Instant.now(), "job", ofSeconds(1), ZERO)))
+        SimpleLock _ = ask(node, () -> provider.lock(new LockConfiguration(Instant.now(), "job", ofSeconds(1), ZERO)))
                 .orElseThrow();
         Bytes other = LockCommand.unlock("other", new UUID(0, 0), 0).encode();
         node.run(() -> {
-            var unusedToo = group.propose(other).thenRun(() -> {
+            var _ = group.propose(other).thenRun(() -> {
                 for (int i = 0; i < PENDING_MAX; i++) {
-                    var unusedReply = group.propose(other);
+                    var _ = group.propose(other);
                 }
                 node.takes(LIMIT);
             });

@@ -152,7 +152,7 @@ class KeepAliveTest {
 
     @Test
     void theLockOfAKeepAliveLockProviderDoesNotNeedItsExecutor() {
-        ScheduledThreadPoolExecutor busy = new ScheduledThreadPoolExecutor(1, task -> null);
+        ScheduledThreadPoolExecutor busy = new ScheduledThreadPoolExecutor(1, _ -> null);
         SimpleLock held =
                 lock(new KeepAliveLockProvider(provider(), busy), ZERO).orElseThrow();
         assertLockedFor(20);
@@ -257,7 +257,7 @@ class KeepAliveTest {
 
     @Test
     void aLockStaysAliveIfTheObjectsFromBeforeItsExtensionsAreCollected() {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> null);
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, _ -> null);
         SimpleLock held =
                 lock(new KeepAliveLockProvider(provider(), timer), ZERO).orElseThrow();
         Runnable extension = timer.getQueue().element();

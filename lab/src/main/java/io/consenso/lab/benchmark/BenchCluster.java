@@ -62,7 +62,7 @@ final class BenchCluster extends ProcessCluster<LocalProcess> {
         requireRunning(node(member));
         try {
             return expected.test(BenchServer.status(group.port(member, 0)));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // the server is not open yet
         }
     }

@@ -69,11 +69,11 @@ public final class Benchmark {
         for (String system : together) {
             Path directory = out.resolve("run").resolve(round + "-" + system);
             runs.add(new LocalProcess(system, command(round, system, directory), directory.resolve("output.txt")));
-            runs.get(runs.size() - 1).start();
+            runs.getLast().start();
         }
         for (LocalProcess run : runs) {
             // The others would wait for its turn.
-            var unused = run.process().onExit().thenAccept(ended -> {
+            var _ = run.process().onExit().thenAccept(ended -> {
                 if (ended.exitValue() != 0) {
                     runs.forEach(LocalProcess::terminate);
                 }

@@ -46,7 +46,7 @@ final class ClientConnection implements BenchConnection {
     @Override
     public void send(long id, boolean isRead, byte[] payload) {
         CompletableFuture<Bytes> result = isRead ? client.query(Bytes.EMPTY) : client.propose(Bytes.wrap(payload));
-        BiConsumer<Bytes, Throwable> answer = (reply, failure) -> answered(id, failure == null);
+        BiConsumer<Bytes, Throwable> answer = (_, failure) -> answered(id, failure == null);
         if (result.isDone()) {
             // A closed loop that is refused at once would recurse.
             result.whenCompleteAsync(answer, timer);

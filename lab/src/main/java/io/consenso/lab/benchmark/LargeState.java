@@ -73,8 +73,8 @@ public final class LargeState implements Callable<Integer> {
                 replica.propose(COMMAND).get();
                 replica.checkpoint().get();
             }
-            Replica leader = LocalNodes.awaitLeaders(replicas, 1).get(0);
-            try (RealLoad load = RealLoad.timed(inFlight, writer -> leader.propose(COMMAND))) {
+            Replica leader = LocalNodes.awaitLeaders(replicas, 1).getFirst();
+            try (RealLoad load = RealLoad.timed(inFlight, _ -> leader.propose(COMMAND))) {
                 measure(load, leader, local.all().get(3));
             }
         }

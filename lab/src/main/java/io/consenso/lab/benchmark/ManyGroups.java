@@ -186,7 +186,7 @@ public final class ManyGroups implements Callable<Integer> {
         byte[] command = new byte[GroupsLoad.COMMAND_BYTES];
         long start = System.nanoTime();
         List<CompletableFuture<Boolean>> failures = sleeping.stream()
-                .map(group -> group.write(command).handle((reply, failure) -> failure != null))
+                .map(group -> group.write(command).handle((_, failure) -> failure != null))
                 .toList();
         long failed = failures.stream().filter(CompletableFuture::join).count();
         print("one write to each: %.1f s, %d failed", (System.nanoTime() - start) / 1e9, failed);

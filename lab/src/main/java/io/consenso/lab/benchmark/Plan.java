@@ -81,7 +81,7 @@ final class Plan {
                 numbers("bytes").forEach(bytes -> loads.add(new Workload("write", inFlight, bytes)));
             }
             if (includes("read")) {
-                loads.add(new Workload("read", inFlight, numbers("bytes").get(0)));
+                loads.add(new Workload("read", inFlight, numbers("bytes").getFirst()));
             }
         }
         return loads;

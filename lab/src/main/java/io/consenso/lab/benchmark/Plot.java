@@ -41,8 +41,8 @@ final class Plot {
                 .filter(value -> value > 0)
                 .sorted()
                 .toList();
-        low = values.isEmpty() ? 1 : powerOfTen(values.get(0));
-        high = values.isEmpty() ? 10 : 10 * powerOfTen(values.get(values.size() - 1));
+        low = values.isEmpty() ? 1 : powerOfTen(values.getFirst());
+        high = values.isEmpty() ? 10 : 10 * powerOfTen(values.getLast());
     }
 
     /**

@@ -86,7 +86,7 @@ public final class SystemRun {
     private void measureLoads() throws Exception {
         try (BenchCluster cluster = new BenchCluster(system, name, directory.resolve("loads"))) {
             turns.take(cluster::start);
-            int first = plan.numbers("bytes").get(0);
+            int first = plan.numbers("bytes").getFirst();
             if (plan.includes("write")) {
                 inTurns(() -> warmUp(cluster, first, false), () -> measureWrites(cluster, first));
             }
@@ -131,7 +131,7 @@ public final class SystemRun {
         Load load = Load.closedLoop(WARM_UP_IN_FLIGHT, bytes, reads);
         int leader = cluster.leader();
         CpuTime cpu = cluster.cpuTime();
-        try (BenchConnection connection = cluster.connect(leader, load)) {
+        try (BenchConnection _ = cluster.connect(leader, load)) {
             RateCurve curve = new RateCurve();
             int slice = Math.min(plan.number("seconds"), 3);
             double best = 0;
@@ -166,7 +166,7 @@ public final class SystemRun {
     }
 
     private double measure(BenchCluster cluster, String test, int inFlight, int bytes, Load load) throws Exception {
-        try (BenchConnection connection = cluster.connect(cluster.leader(), load)) {
+        try (BenchConnection _ = cluster.connect(cluster.leader(), load)) {
             load.measure(Math.min(1, plan.number("seconds") / 4.0));
             cluster.allocatedBytes();
             CpuTime cpu = cluster.cpuTime();
@@ -221,8 +221,8 @@ public final class SystemRun {
     /** Writes this number of commands, or as many as the system can write in the longest time for a warm-up. */
     private void fill(BenchCluster cluster, long commands) throws Exception {
         int leader = cluster.leader();
-        Load load = Load.closedLoop(1024, plan.numbers("bytes").get(0), false);
-        try (BenchConnection connection = cluster.connect(leader, load)) {
+        Load load = Load.closedLoop(1024, plan.numbers("bytes").getFirst(), false);
+        try (BenchConnection _ = cluster.connect(leader, load)) {
             long end = System.nanoTime() + plan.number("warmup") * 1_000_000_000L;
             while (cluster.applied(leader) < commands && System.nanoTime() < end) {
                 Thread.sleep(20);
@@ -250,8 +250,8 @@ public final class SystemRun {
         int leader = cluster.leader();
         Load one = Load.paused(100, 128);
         Load other = Load.paused(100, 128);
-        try (BenchConnection a = cluster.connect((leader + 1) % BenchGroup.SIZE, one);
-                BenchConnection b = cluster.connect((leader + 2) % BenchGroup.SIZE, other)) {
+        try (BenchConnection _ = cluster.connect((leader + 1) % BenchGroup.SIZE, one);
+                BenchConnection _ = cluster.connect((leader + 2) % BenchGroup.SIZE, other)) {
             // The leader of jgroups-raft sends missing entries only when it has been idle for a second.
             Thread.sleep(2000);
             long start = System.nanoTime();

@@ -78,7 +78,7 @@ final class FailOver implements Comparison {
     private static List<Long> firstAnswer(SimulatedCluster<RegisterMachine> cluster, Situation situation, int lacking) {
         Simulation simulation = cluster.simulation();
         PeerId leader = cluster.leader().orElseThrow();
-        PeerId behind = Trials.followers(cluster).get(0);
+        PeerId behind = Trials.followers(cluster).getFirst();
         cluster.await(cluster.propose(leader, COMMAND), SOON);
         cluster.awaitConverged(SOON);
         simulation.network().isolate(behind);

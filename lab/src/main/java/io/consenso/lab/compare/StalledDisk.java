@@ -56,7 +56,7 @@ final class StalledDisk implements Comparison {
 
     private static Figures measure(SimulatedCluster<RegisterMachine> cluster, DiskFault fault, Effort effort) {
         PeerId leader = cluster.leader().orElseThrow();
-        PeerId follower = Trials.followers(cluster).get(0);
+        PeerId follower = Trials.followers(cluster).getFirst();
         if (fault == DiskFault.LEADER_SLOW || fault == DiskFault.TWO_SLOW) {
             cluster.node(leader).disk().options(SLOW);
         }

@@ -193,7 +193,7 @@ public final class ArchiveBenchmark implements Callable<Integer> {
     }
 
     private void measureSnapshots(CountedArchive archive, Path data) throws Exception {
-        int port = LocalCluster.freePorts(1).get(0);
+        int port = LocalCluster.freePorts(1).getFirst();
         long rowCount = (long) mebibytes * Rows.PER_MIB;
         try (var sole = new SoleReplica(data, port)) {
             for (long row = 0; row < rowCount; row += Rows.PER_MIB) {
@@ -248,7 +248,7 @@ public final class ArchiveBenchmark implements Callable<Integer> {
         Verification.Report report = Verification.of(archive.history());
         if (!report.problems().isEmpty()
                 || report.ranges().size() > 1
-                || report.ranges().get(0).first().index() > 0) {
+                || report.ranges().getFirst().first().index() > 0) {
             throw new IOException("the archive is incomplete: " + report);
         }
     }

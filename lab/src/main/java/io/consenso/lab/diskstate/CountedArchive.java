@@ -28,7 +28,7 @@ final class CountedArchive implements ArchiveStore {
     ArchivedHistory history() throws Exception {
         ArchiveBenchmark.await("the first upload", () -> bytes.sum() > 0);
         Archive archive = new Archive(store);
-        return archive.histories(archive.groups().get(0)).get(0);
+        return archive.histories(archive.groups().getFirst()).getFirst();
     }
 
     @Override

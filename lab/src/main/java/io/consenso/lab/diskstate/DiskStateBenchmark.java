@@ -53,7 +53,7 @@ public final class DiskStateBenchmark implements Callable<Integer> {
     @Option(names = "--snapshot-mib", description = "The log between two snapshots; that of the library by default.")
     private long snapshotMebibytes = ReplicaOptions.defaults().snapshotBytes() >> 20;
 
-    private final int port = LocalCluster.freePorts(1).get(0);
+    private final int port = LocalCluster.freePorts(1).getFirst();
     private Path data;
     private long rowCount;
 
@@ -143,7 +143,7 @@ public final class DiskStateBenchmark implements Callable<Integer> {
             long rows = 0;
             while (System.nanoTime() - began < SCAN_NANOS) {
                 rows += view.scan(Rows.ROWS.all())
-                        .takeWhile(row -> System.nanoTime() - began < SCAN_NANOS)
+                        .takeWhile(_ -> System.nanoTime() - began < SCAN_NANOS)
                         .count();
             }
             return rows;
@@ -154,7 +154,7 @@ public final class DiskStateBenchmark implements Callable<Integer> {
 
     /** Writes one row after the other until the work is done. */
     private double longestWriteMillis(SoleReplica sole, CompletableFuture<?> work) throws Exception {
-        RealLoad load = RealLoad.timed(1, writer -> sole.rows.propose(randomPut()));
+        RealLoad load = RealLoad.timed(1, _ -> sole.rows.propose(randomPut()));
         try (load) {
             work.get();
         }
@@ -166,7 +166,7 @@ public final class DiskStateBenchmark implements Callable<Integer> {
         var state = new LongSummaryStatistics();
         var log = new LongSummaryStatistics();
         long began = System.nanoTime();
-        RealLoad load = RealLoad.counted(IN_FLIGHT, writer -> sole.rows.propose(randomPut()));
+        RealLoad load = RealLoad.counted(IN_FLIGHT, _ -> sole.rows.propose(randomPut()));
         try (load) {
             for (long sample = 0; sample <= 4L * seconds; sample++) {
                 TimeUnit.NANOSECONDS.sleep(began + TimeUnit.SECONDS.toNanos(sample) / 4 - System.nanoTime());

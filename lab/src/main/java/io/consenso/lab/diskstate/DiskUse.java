@@ -43,7 +43,7 @@ record DiskUse(long stateBytes, long logBytes) {
                 }
             }
             return sum;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return 0; // the node has just deleted it
         }
     }

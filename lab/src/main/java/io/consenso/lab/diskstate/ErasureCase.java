@@ -37,7 +37,7 @@ final class ErasureCase implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Path directory = Files.createTempDirectory(benchmark.parent(), "consenso-disk-state");
-        try (var sole = new SoleReplica(directory, LocalCluster.freePorts(1).get(0))) {
+        try (var sole = new SoleReplica(directory, LocalCluster.freePorts(1).getFirst())) {
             Replica replica = sole.replica;
             var rows = sole.rows;
             long rowCount = (long) mebibytes * Rows.PER_MIB;
@@ -48,7 +48,7 @@ final class ErasureCase implements Callable<Integer> {
 
             RealLoad load = RealLoad.counted(
                     IN_FLIGHT,
-                    writer -> rows.propose(Rows.put(ThreadLocalRandom.current().nextLong(rowCount))));
+                    _ -> rows.propose(Rows.put(ThreadLocalRandom.current().nextLong(rowCount))));
             try (load) {
                 TimeUnit.SECONDS.sleep(SECONDS_BEFORE);
                 long before = load.completed();

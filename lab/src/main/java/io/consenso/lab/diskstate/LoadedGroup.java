@@ -41,7 +41,7 @@ final class LoadedGroup implements AutoCloseable {
                     .stateMachine(machine(isOnDisk))
                     .start());
         }
-        leader = LocalNodes.awaitLeaders(replicas, 1).get(0);
+        leader = LocalNodes.awaitLeaders(replicas, 1).getFirst();
     }
 
     static ReplicatedState machine(boolean isOnDisk) {
@@ -49,7 +49,7 @@ final class LoadedGroup implements AutoCloseable {
     }
 
     RealLoad startLoad() {
-        return RealLoad.counted(IN_FLIGHT, writer -> leader.propose(command(ThreadLocalRandom.current())));
+        return RealLoad.counted(IN_FLIGHT, _ -> leader.propose(command(ThreadLocalRandom.current())));
     }
 
     private Bytes command(RandomGenerator random) {

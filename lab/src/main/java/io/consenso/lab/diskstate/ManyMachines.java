@@ -71,7 +71,7 @@ public final class ManyMachines implements Callable<Integer> {
         Path directory = Files.createTempDirectory(parent, "consenso-many-machines");
         PeerId self = PeerId.of("a");
         var address = new InetSocketAddress(
-                InetAddress.getLoopbackAddress(), LocalCluster.freePorts(1).get(0));
+                InetAddress.getLoopbackAddress(), LocalCluster.freePorts(1).getFirst());
         try (Node node = Node.start(NettyTransport.bind(self, Map.of(self, address)), RocksStorage.at(directory))) {
             List<Replica> replicas = start(node);
             long began = System.nanoTime();

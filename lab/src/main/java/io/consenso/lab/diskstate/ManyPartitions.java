@@ -74,7 +74,7 @@ public final class ManyPartitions implements Callable<Integer> {
         try {
             found(directory);
             boolean isMet = mebibytes == 0 ? measureRest() : measureMemory(heapBytes.getAsLong());
-            restart(nodes.get(0));
+            restart(nodes.getFirst());
             return isMet ? 0 : 1;
         } finally {
             for (LocalProcess node : nodes) {

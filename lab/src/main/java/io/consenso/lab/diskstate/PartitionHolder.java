@@ -47,7 +47,7 @@ final class PartitionHolder {
         Partitions partitions = Partitions.builder("rows")
                 .partitions(Integer.parseInt(args[3]))
                 .engine(Raft.engine())
-                .stateMachine(partition -> mebibytes == 0 ? new Sum() : new Rows())
+                .stateMachine(_ -> mebibytes == 0 ? new Sum() : new Rows())
                 .options(ReplicaOptions.builder()
                         .requestTimeout(Duration.ofMinutes(2))
                         .build())

@@ -101,7 +101,7 @@ final class QuietCase implements Callable<Integer> {
     private static Node start(Path directory) throws IOException {
         PeerId self = PeerId.of("a");
         var address = new InetSocketAddress(
-                InetAddress.getLoopbackAddress(), LocalCluster.freePorts(1).get(0));
+                InetAddress.getLoopbackAddress(), LocalCluster.freePorts(1).getFirst());
         RocksOptions options = RocksOptions.builder()
                 .damageCheckInterval(Duration.ofSeconds(1))
                 .build();
@@ -163,6 +163,6 @@ final class QuietCase implements Callable<Integer> {
     /** Includes reads from the page cache. */
     private static long readBytes() throws IOException {
         return Long.parseLong(
-                Files.readAllLines(Path.of("/proc/self/io")).get(0).replaceAll("\\D", ""));
+                Files.readAllLines(Path.of("/proc/self/io")).getFirst().replaceAll("\\D", ""));
     }
 }

@@ -91,7 +91,7 @@ public final class RestoreBenchmark implements Callable<Integer> {
                 Storage storage = RocksStorage.at(data).open(self)) {
             var selection = ArchiveSelection.of(names, null, null, false);
             new ArchiveRestore(new Archive(download), selection, Optional.empty(), Moment.LATEST)
-                    .writeTo(storage, self, step -> {});
+                    .writeTo(storage, self, _ -> {});
             if (names.stream().anyMatch(name -> storage.log(name).lastIndex() < COMMANDS)) {
                 throw new IOException("the restore lacks commands");
             }

@@ -67,7 +67,7 @@ final class Clients {
             Supplier<Asked> begun = ask();
             Bytes payload = Bytes.ofLong(command);
             writes++;
-            var unused = (isRemote()
+            var _ = (isRemote()
                             ? group.remote().call(client -> client.propose(payload))
                             : group.cluster().propose(peer, payload))
                     .whenComplete((bytes, failure) -> {
@@ -87,7 +87,7 @@ final class Clients {
             long request = ++requests;
             Supplier<Asked> begun = ask();
 
-            var unused = (isRemote()
+            var _ = (isRemote()
                             ? group.remote().call(client -> client.query(Bytes.EMPTY, mode))
                             : group.cluster().query(peer, Bytes.EMPTY, mode))
                     .whenComplete((bytes, failure) -> {

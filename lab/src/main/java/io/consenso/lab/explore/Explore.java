@@ -95,7 +95,7 @@ public final class Explore implements Callable<Integer> {
     /** Runs the command and returns its exit code. */
     public static int execute(String... args) {
         CommandLine line = new CommandLine(new Explore());
-        line.setParameterExceptionHandler((e, arguments) -> {
+        line.setParameterExceptionHandler((e, _) -> {
             System.err.println("explore: " + e.getMessage());
             return CommandLine.ExitCode.USAGE;
         });

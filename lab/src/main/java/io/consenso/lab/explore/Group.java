@@ -242,11 +242,11 @@ final class Group {
 
     /** Returns the history that the script works on. */
     History history() {
-        return histories.get(histories.size() - 1);
+        return histories.getLast();
     }
 
     History firstHistory() {
-        return histories.get(0);
+        return histories.getFirst();
     }
 
     /** Returns the history of a replica. Replicas that join belong to the last one. */
@@ -398,7 +398,7 @@ final class Group {
     CompletableFuture<Boolean> recover(PeerId peer) {
         if (recovery == null) {
             cluster.peers().forEach(cluster::crash);
-            recovery = RecoveryTool.run(cluster, peer, engine).thenApply(report -> {
+            recovery = RecoveryTool.run(cluster, peer, engine).thenApply(_ -> {
                 continueWith(peer, true);
                 cluster.peers().forEach(this::startUnlessDown);
                 return true;

@@ -88,7 +88,7 @@ final class Injector {
         hit(now, Condition.Kind.DAMAGE).peers().forEach(group::damage);
         group.hang(hit(now, Condition.Kind.HANG));
         for (PeerId peer : hit(now, Condition.Kind.COMPACT).peers()) {
-            var unused = group.cluster().checkpoint(peer);
+            var _ = group.cluster().checkpoint(peer);
         }
         for (PeerId peer : hit(now, Condition.Kind.PAUSE).peers()) {
             group.cluster().node(peer).pause(PAUSE);

@@ -124,7 +124,7 @@ final class LostDisks {
 
     /** Records whether the present disk of a restored replica has entered the group from before the restore. */
     void setInOldGroup(PeerId peer, boolean isIn) {
-        Set<Long> storages = inOldGroup.computeIfAbsent(peer, name -> new HashSet<>());
+        Set<Long> storages = inOldGroup.computeIfAbsent(peer, _ -> new HashSet<>());
         long present = CountedStorages.presentStorage(group.cluster(), peer);
         if (isIn) {
             storages.add(present);

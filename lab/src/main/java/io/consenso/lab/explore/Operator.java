@@ -57,7 +57,7 @@ final class Operator {
     private void attempt() {
         attemptAfter(ATTEMPT_MAX);
         long number = attempts;
-        var unused = step().attempt(group).whenComplete((isDone, failure) -> {
+        var _ = step().attempt(group).whenComplete((isDone, failure) -> {
             if (number != attempts) {
                 return;
             }

@@ -21,10 +21,10 @@ final class RecoveryTool {
     static CompletableFuture<SurvivingReplica.Report> run(
             SimulatedCluster<?> cluster, PeerId peer, EngineFactory<?> engine) {
         SimulatedNode node = cluster.node(peer);
-        node.program(started -> {});
+        node.program(_ -> {});
         node.restart();
         CompletableFuture<SurvivingReplica.Report> ended = new CompletableFuture<>();
-        var unused = node.call(() -> CompletableFuture.completedFuture(continueAlone(node, engine)))
+        var _ = node.call(() -> CompletableFuture.completedFuture(continueAlone(node, engine)))
                 .thenAccept(report -> cluster.simulation().after(Duration.ZERO, () -> {
                     node.kill();
                     cluster.programReplica(peer);
@@ -34,7 +34,7 @@ final class RecoveryTool {
     }
 
     private static SurvivingReplica.Report continueAlone(SimulatedNode node, EngineFactory<?> engine) {
-        try (Node opened = Node.start(node.transport(), self -> node.storage(), node.host())) {
+        try (Node opened = Node.start(node.transport(), _ -> node.storage(), node.host())) {
             return new SurvivingReplica(opened, Group.NAME, engine).continueAlone("operator");
         } catch (IOException e) {
             throw new UncheckedIOException(e);

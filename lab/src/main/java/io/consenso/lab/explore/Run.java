@@ -133,7 +133,7 @@ final class Run {
             Step handOver = new Step.HandOver(Nodes.peer(1));
             Step reach = new Step.Reach(script.founders());
             Operator founder = new Operator(
-                    group, script.beginsWithAutopilot() ? List.of(reach, handOver) : List.of(handOver), event -> {});
+                    group, script.beginsWithAutopilot() ? List.of(reach, handOver) : List.of(handOver), _ -> {});
             founder.start();
             require(Violation.Promise.RECOVERY, "n1 does not become the leader", founder::isDone);
             clients.writeEverywhere();
@@ -141,7 +141,7 @@ final class Run {
                     Violation.Promise.RECOVERY,
                     "the new group does not serve",
                     () -> clients.isServedBy(Nodes.peer(1)));
-            Operator preparer = new Operator(group, script.start().preparation(), event -> {});
+            Operator preparer = new Operator(group, script.start().preparation(), _ -> {});
             preparer.start();
             require(Violation.Promise.RECOVERY, "the preparation does not complete", preparer::isDone);
         }

@@ -114,6 +114,6 @@ record Script(
 
     /** Returns the voters that the autopilots must reach in the end. */
     Nodes goal() {
-        return ((Step.Reach) steps.get(steps.size() - 1)).voters();
+        return ((Step.Reach) steps.getLast()).voters();
     }
 }

@@ -161,7 +161,7 @@ final class Starts {
 
     private List<Step> beginning() {
         Step lead = new Step.Lead(FIRST);
-        Step serve = new Step.Serve(last.peers().get(0));
+        Step serve = new Step.Serve(last.peers().getFirst());
         return switch (way) {
             case VOTERS -> List.of(new Step.Form(), lead);
             case LATE -> List.of(new Step.Form(), lead, new Step.StartLate(false), serve);

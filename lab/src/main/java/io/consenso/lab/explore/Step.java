@@ -69,7 +69,7 @@ interface Step {
     record Form() implements Step {
         @Override
         public CompletableFuture<Boolean> attempt(Group group) {
-            return onLeader(group, replica -> done(true));
+            return onLeader(group, _ -> done(true));
         }
     }
 
@@ -87,7 +87,7 @@ interface Step {
                 }
                 return wanted.voters().equals(now.voters())
                         ? done(true)
-                        : LeaderCalls.of(replica).changeMembership(wanted).thenApply(changed -> true);
+                        : LeaderCalls.of(replica).changeMembership(wanted).thenApply(_ -> true);
             });
         }
     }
@@ -121,7 +121,7 @@ interface Step {
     record Compact() implements Step {
         @Override
         public CompletableFuture<Boolean> attempt(Group group) {
-            return onLeader(group, replica -> replica.checkpoint().thenApply(snapshot -> true));
+            return onLeader(group, replica -> replica.checkpoint().thenApply(_ -> true));
         }
     }
 
@@ -130,7 +130,7 @@ interface Step {
         public CompletableFuture<Boolean> attempt(Group group) {
             return onLeader(
                     group,
-                    replica -> LeaderCalls.of(replica).transferLeadership(to).thenApply(nothing -> true));
+                    replica -> LeaderCalls.of(replica).transferLeadership(to).thenApply(_ -> true));
         }
     }
 
@@ -159,7 +159,7 @@ interface Step {
                     ? done(true)
                     : group.cluster()
                             .query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE)
-                            .thenApply(answer -> true);
+                            .thenApply(_ -> true);
         }
     }
 
@@ -218,14 +218,14 @@ interface Step {
                     ? onLeader(
                             group,
                             replica ->
-                                    LeaderCalls.of(replica).replaceStorage(peer).thenApply(changed -> true))
+                                    LeaderCalls.of(replica).replaceStorage(peer).thenApply(_ -> true))
                     : whenSettled(
                             group,
                             (replica, now) -> now.contains(peer)
                                     ? done(true)
                                     : LeaderCalls.of(replica)
                                             .changeMembership(withVoter(group, now, peer))
-                                            .thenApply(changed -> true));
+                                            .thenApply(_ -> true));
         }
     }
 
@@ -244,7 +244,7 @@ interface Step {
             group.upgrade(peer);
             return group.cluster()
                     .query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE)
-                    .thenApply(answer -> true);
+                    .thenApply(_ -> true);
         }
     }
 
@@ -260,7 +260,7 @@ interface Step {
         @Override
         public CompletableFuture<Boolean> attempt(Group group) {
             ByteArrayOutputStream file = new ByteArrayOutputStream();
-            return group.remote().call(client -> client.admin().backup(file)).thenApply(header -> {
+            return group.remote().call(client -> client.admin().backup(file)).thenApply(_ -> {
                 group.keepBackup(file.toByteArray());
                 return true;
             });

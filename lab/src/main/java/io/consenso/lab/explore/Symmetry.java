@@ -31,7 +31,7 @@ final class Symmetry {
             if (!names.contains(name)) {
                 names.add(name);
                 extend(script, names);
-                names.remove(names.size() - 1);
+                names.removeLast();
             }
         }
     }

@@ -100,7 +100,7 @@ public final class CpuTime {
     private static void read(Path task, Map<Path, ThreadTime> threads) {
         try {
             threads.put(task, ThreadTime.parse(Files.readString(task.resolve("stat"), ISO_8859_1)));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The thread has ended.
         }
     }

@@ -77,8 +77,8 @@ public final class RealLoad implements AutoCloseable {
     public void close() {
         isOver = true;
         try {
-            var unused = writers.await(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+            var _ = writers.await(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -99,7 +99,7 @@ public final class RealLoad implements AutoCloseable {
                 writers.countDown();
             } else {
                 beganNanos = isTimed ? System.nanoTime() : 0;
-                var unused = write.apply(number).whenComplete(this);
+                var _ = write.apply(number).whenComplete(this);
             }
         }
 

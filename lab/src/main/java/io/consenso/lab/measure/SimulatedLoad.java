@@ -52,11 +52,11 @@ public final class SimulatedLoad {
     public static SimulatedLoad atLeader(SimulatedCluster<RegisterMachine> cluster, int clients) {
         Bytes command = RegisterMachine.put("register", "x".repeat(100));
         IntFunction<PeerId> leader =
-                failures -> cluster.leader().orElse(cluster.peers().get(0));
+                _ -> cluster.leader().orElse(cluster.peers().getFirst());
         return new SimulatedLoad(
                 cluster,
                 clients,
-                new Policy(leader, number -> command, Duration.ZERO, Duration.ofMillis(10), Optional.empty()));
+                new Policy(leader, _ -> command, Duration.ZERO, Duration.ofMillis(10), Optional.empty()));
     }
 
     /** Starts one client that tries the next replica after a failure, or after 200 ms without an answer. */
@@ -93,13 +93,12 @@ public final class SimulatedLoad {
         void send(long begunNanos) {
             long attempt = ++turn;
             PeerId replica = policy.replica().apply(failures);
-            var unused = cluster.propose(replica, policy.command().apply(attempt))
-                    .whenComplete((reply, failure) -> {
-                        if (failure == null) {
-                            answers.add(new Answer(begunNanos, simulation.now()));
-                        }
-                        end(attempt, begunNanos, failure == null);
-                    });
+            var _ = cluster.propose(replica, policy.command().apply(attempt)).whenComplete((_, failure) -> {
+                if (failure == null) {
+                    answers.add(new Answer(begunNanos, simulation.now()));
+                }
+                end(attempt, begunNanos, failure == null);
+            });
             policy.timeout().ifPresent(timeout -> simulation.after(timeout, () -> end(attempt, begunNanos, false)));
         }
 

@@ -51,7 +51,7 @@ public class Codec {
             cluster.elect(leader);
             cluster.settle();
             leader.input(proposer -> proposer.propose(List.of(new Engine.Proposal(1, payload))));
-            return new Message<>(factory.codec(), cluster.network().get(0).message());
+            return new Message<>(factory.codec(), cluster.network().getFirst().message());
         }
 
         Bytes encode() {

@@ -103,7 +103,7 @@ public class Engines {
             }
             leader = members.values().iterator().next();
             do {
-                input(leader, engine -> {});
+                input(leader, _ -> {});
                 settle();
                 now = Math.max(now, leader.wakeAtNanos);
             } while (leader.progress.role() != Role.LEADER);

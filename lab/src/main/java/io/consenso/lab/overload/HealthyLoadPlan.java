@@ -57,7 +57,7 @@ record HealthyLoadPlan(
                     random.nextBoolean() ? Shape.BURST : Shape.STEADY, random.nextInt(MixedLoad.SENDERS), random));
         }
         for (int i = random.nextInt(3); i > 0; i--) {
-            int sender = oneOf(random, sources.get(0).sender(), random.nextInt(MixedLoad.SENDERS));
+            int sender = oneOf(random, sources.getFirst().sender(), random.nextInt(MixedLoad.SENDERS));
             sources.add(Source.draw(Shape.BACKGROUND, sender, random));
         }
         return new HealthyLoadPlan(

@@ -47,7 +47,7 @@ record MixedLoad(Speeds speeds, Duration clientRoundTrip, Duration sync, List<Re
         try (SimulatedTestbed bed = new SimulatedTestbed(seed, engine, MEMBERS, 1, speeds, members)) {
             var senders = connect(bed, clients);
             bed.groups
-                    .get(0)
+                    .getFirst()
                     .nodes()
                     .forEach(node -> node.disk().options(node.disk().options().withSync(sync, sync.dividedBy(10))));
             // Opens the sessions, and lets the clients find the leader.
@@ -63,15 +63,15 @@ record MixedLoad(Speeds speeds, Duration clientRoundTrip, Duration sync, List<Re
                 Request request = requests.get(number);
                 bed.after(Duration.ofNanos(request.atNanos()), () -> {
                     Bytes payload = NumberedCommands.command(number, request.bytes(), request.costNanos());
-                    Future<?> unused = senders.get(request.sender())
+                    Future<?> _ = senders.get(request.sender())
                             .apply(request.isQuery(), payload)
-                            .whenComplete((reply, failure) -> calls.add(new Call(
+                            .whenComplete((_, failure) -> calls.add(new Call(
                                     number, request.sender(), request.atNanos(), bed.nowNanos() - start, failure)));
                 });
             });
             bed.simulation.runUntil(
                     () -> calls.size() == requests.size(),
-                    wait.plusNanos(requests.get(requests.size() - 1).atNanos()));
+                    wait.plusNanos(requests.getLast().atNanos()));
             return List.copyOf(calls);
         }
     }
@@ -79,7 +79,7 @@ record MixedLoad(Speeds speeds, Duration clientRoundTrip, Duration sync, List<Re
     /** Returns a function for each sender. It submits a query if its first argument is true, and otherwise a command. */
     private List<BiFunction<Boolean, Bytes, CompletableFuture<Bytes>>> connect(
             SimulatedTestbed bed, ClientOptions options) {
-        SimulatedCluster<NumberedCommands> group = bed.groups.get(0);
+        SimulatedCluster<NumberedCommands> group = bed.groups.getFirst();
         PeerId leader = group.leader().orElseThrow();
         List<BiFunction<Boolean, Bytes, CompletableFuture<Bytes>>> senders = new ArrayList<>();
         for (PeerId peer : group.peers()) {

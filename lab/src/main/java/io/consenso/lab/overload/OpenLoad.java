@@ -67,8 +67,8 @@ final class OpenLoad {
     void submit(int caller, int bytes, int retries) {
         int number = nextNumber();
         long began = bed.nowNanos();
-        Future<?> unused = route.propose(caller, NumberedCommands.command(number, bytes))
-                .whenComplete((reply, thrown) -> {
+        Future<?> _ = route.propose(caller, NumberedCommands.command(number, bytes))
+                .whenComplete((_, thrown) -> {
                     Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
                     end(new Call(number, caller, began, bed.nowNanos(), failure));
                     if (failure != null && retries > 0) {

@@ -50,13 +50,13 @@ public final class OverloadTrial {
         this.plan = plan;
         this.speeds = speeds;
         this.bed = bed;
-        group = bed.groups.get(0);
+        group = bed.groups.getFirst();
         random = bed.simulation.random("overload");
         load = new OpenLoad(bed, bed.simulation.random("arrivals"), this::propose);
         callers.add(group.node(group.leader().orElseThrow()));
         group.nodes().stream().filter(node -> !callers.contains(node)).forEach(callers::add);
         IntStream.range(0, CLIENTS).forEach(i -> callers.add(bed.simulation.node(PeerId.of("client" + i))));
-        bed.simulation.network().filter((from, to, name, frame) -> {
+        bed.simulation.network().filter((from, to, _, frame) -> {
             if (bed.simulation.node(to).isUp()) {
                 payloads.add(from, to, frame);
             }
@@ -142,8 +142,7 @@ public final class OverloadTrial {
             }
             case HAND_OVER -> {
                 int next = (group.peers().indexOf(leader) + 1) % plan.members();
-                Future<?> unused =
-                        group.transferLeadership(leader, group.peers().get(next));
+                Future<?> _ = group.transferLeadership(leader, group.peers().get(next));
             }
             case NONE -> {}
         }
@@ -174,7 +173,7 @@ public final class OverloadTrial {
                 .distinct()
                 .toList();
         require(states.size() == 1, "agreement: the members have applied different commands");
-        return states.get(0);
+        return states.getFirst();
     }
 
     /** Compares what the callers were told with what was applied. */

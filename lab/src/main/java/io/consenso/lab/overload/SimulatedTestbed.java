@@ -50,7 +50,7 @@ final class SimulatedTestbed implements Testbed {
             long seed, EngineFactory<?> engine, int members, int groupCount, Speeds speeds, ReplicaOptions options) {
         simulation = new Simulation(seed);
         simulation.network().options(link(speeds));
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             bytesSent += frame.length();
             return FrameFilter.Verdict.DELIVER;
         });
@@ -73,10 +73,10 @@ final class SimulatedTestbed implements Testbed {
         Transport toMembers = new ForwardingTransport(node.transport()) {
             @Override
             public Set<PeerId> peers() {
-                return new TreeSet<>(groups.get(0).peers());
+                return new TreeSet<>(groups.getFirst().peers());
             }
         };
-        return Client.open(toMembers, groups.get(0).name(), options, node.host());
+        return Client.open(toMembers, groups.getFirst().name(), options, node.host());
     }
 
     static LinkOptions link(Speeds speeds) {

@@ -57,8 +57,8 @@ final class SocketTestbed implements Testbed {
         }
         run(Duration.ofSeconds(3));
         for (List<Replica> group : groups) {
-            group.get(0).awaitReady(Duration.ofMinutes(1));
-            leaders.add(LocalNodes.awaitLeaders(group, 1).get(0));
+            group.getFirst().awaitReady(Duration.ofMinutes(1));
+            leaders.add(LocalNodes.awaitLeaders(group, 1).getFirst());
         }
     }
 
@@ -104,7 +104,7 @@ final class SocketTestbed implements Testbed {
 
     @Override
     public void after(Duration delay, Runnable action) {
-        Future<?> unused = timer.schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> _ = timer.schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

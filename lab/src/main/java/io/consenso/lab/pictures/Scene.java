@@ -107,7 +107,7 @@ final class Scene implements AutoCloseable {
     private static Optional<Picture> play(long seed, DrawnEngine engine, int size, Function<Scene, Picture> script) {
         try (Scene scene = new Scene(seed, engine, size)) {
             return Optional.of(script.apply(scene));
-        } catch (UnsuitableSeed otherwise) {
+        } catch (UnsuitableSeed _) {
             return Optional.empty();
         }
     }
@@ -134,7 +134,7 @@ final class Scene implements AutoCloseable {
     Scene ledByWithNewReplica(int number) {
         PeerId added = peer(cluster.peers().size());
         List<PeerId> founders = cluster.peers().subList(0, cluster.peers().size() - 1);
-        cluster.voters(peer -> founders).joining(List.of(added));
+        cluster.voters(_ -> founders).joining(List.of(added));
         start(number, founders);
         return pass(Duration.ofMillis(50));
     }
@@ -234,7 +234,7 @@ final class Scene implements AutoCloseable {
 
     /** Like {@link #ask}, but the client never gets an answer. */
     Scene askInVain(String client, PeerId peer, int value) {
-        CompletableFuture<Bytes> unused = ask(client, peer, value);
+        CompletableFuture<Bytes> _ = ask(client, peer, value);
         return this;
     }
 

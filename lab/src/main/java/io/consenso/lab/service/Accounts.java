@@ -138,7 +138,7 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
             }
             case Read read -> {
                 for (int number = read.first(); number < read.first() + read.count(); number++) {
-                    Account unused = tables.get(read.indexed() ? INDEXED : PLAIN, id(number))
+                    Account _ = tables.get(read.indexed() ? INDEXED : PLAIN, id(number))
                             .orElseThrow();
                 }
                 yield new Done(1);

@@ -130,7 +130,7 @@ final class ConsensoContender implements Contender {
             restart();
             return measure(mix, FIRST_SECONDS);
         }
-        double[] unused = request(mix == Mix.SNAPSHOT_ZIPFIAN ? Mix.TRANSFERS_ZIPFIAN : mix, 1);
+        double[] _ = request(mix == Mix.SNAPSHOT_ZIPFIAN ? Mix.TRANSFERS_ZIPFIAN : mix, 1);
         return measure(mix, seconds);
     }
 

@@ -109,7 +109,7 @@ final class PostgresContender implements Contender {
 
     /** Also warms up. The first run of a mix writes whole pages to the log, and does not count. */
     private void chooseConnections(Mix mix, int seconds) throws Exception {
-        double unused = bench(mix, setup.threads(), 2 * seconds);
+        double _ = bench(mix, setup.threads(), 2 * seconds);
         double best = 0;
         for (int count = setup.threads(); count >= Math.max(1, setup.threads() / 16); count /= 2) {
             double rate = bench(mix, count, seconds);
@@ -134,7 +134,7 @@ final class PostgresContender implements Contender {
     public Turn run(Mix mix, double seconds) throws Exception {
         Setup.fillPageCache(directory, name -> name.contains("/base/"));
         int clients = connections.getOrDefault(mix, setup.threads());
-        double unused = bench(mix, clients, 1);
+        double _ = bench(mix, clients, 1);
         double rate = bench(mix, clients, (int) Math.ceil(seconds));
         Setup.awaitQuietMachine();
         return new Turn(rate, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
@@ -193,7 +193,7 @@ final class PostgresContender implements Contender {
         // The variables of the user could name another server.
         builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
         builder.environment()
-                .putAll(Map.of("PGHOST", "127.0.0.1", "PGPORT", ports.get(0).toString(), "PGDATABASE", "postgres"));
+                .putAll(Map.of("PGHOST", "127.0.0.1", "PGPORT", ports.getFirst().toString(), "PGDATABASE", "postgres"));
         Process process = setup.disk().attach(builder).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         if (process.onExit().join().exitValue() != 0) {

@@ -109,7 +109,7 @@ public final class ServiceBenchmark implements Callable<Integer> {
         List<Mix> mixes = mixes();
         Path data = Files.createTempDirectory("consenso-service");
         // PostgreSQL may run as another user.
-        boolean unused = data.toFile().setExecutable(true, false);
+        boolean _ = data.toFile().setExecutable(true, false);
         SlowDisk disk = mixes.stream().anyMatch(Mix::isSlow) ? SlowDisk.build(data) : SlowDisk.NONE;
         Setup setup =
                 new Setup(accounts, threads, warmUpSeconds, isLarge ? DEFAULT_BYTES : 1L << 30, parallelQueries, disk);
@@ -166,7 +166,7 @@ public final class ServiceBenchmark implements Callable<Integer> {
             for (Mix mix : mixes) {
                 for (Map.Entry<String, Contender> each : order) {
                     if (each.getValue().supports(mix)) {
-                        results.computeIfAbsent(new Cell(each.getKey(), mix), cell -> new ArrayList<>())
+                        results.computeIfAbsent(new Cell(each.getKey(), mix), _ -> new ArrayList<>())
                                 .add(each.getValue().run(mix, seconds));
                     }
                 }
@@ -189,8 +189,8 @@ public final class ServiceBenchmark implements Callable<Integer> {
                     text("%.0f", median(turns.stream().mapToDouble(Turn::compilerPercent))),
                     text("%.0f", median(turns.stream().mapToDouble(Turn::p99Millis))),
                     text("%.0f", median(turns.stream().mapToDouble(Turn::pauseMillis)))));
-            List<Turn> first = results.get(new Cell(systems.get(0), cell.mix()));
-            if (first != null && !cell.system().equals(systems.get(0))) {
+            List<Turn> first = results.get(new Cell(systems.getFirst(), cell.mix()));
+            if (first != null && !cell.system().equals(systems.getFirst())) {
                 var range = ratios(first, turns, Turn::perSecond).summaryStatistics();
                 ratios.add(List.of(
                         cell.mix().word(),
@@ -201,7 +201,7 @@ public final class ServiceBenchmark implements Callable<Integer> {
             }
         });
         section("Medians of the rounds", values);
-        section(systems.get(0) + ", divided by each other system in the same round", ratios);
+        section(systems.getFirst() + ", divided by each other system in the same round", ratios);
     }
 
     private static DoubleStream ratios(List<Turn> first, List<Turn> other, ToDoubleFunction<Turn> value) {

@@ -52,7 +52,7 @@ public final class ServiceNode {
                         .build())
                 .stateMachine(accounts)
                 .start();
-        replica.typed(Accounts.SCHEMA).consume("notices", event -> {});
+        replica.typed(Accounts.SCHEMA).consume("notices", _ -> {});
         threads = new RequestThreads(replica.typed(Accounts.SCHEMA), Integer.parseInt(args[5]), rows);
     }
 
@@ -112,7 +112,7 @@ public final class ServiceNode {
         CompletableFuture<?> snapshot = CompletableFuture.completedFuture(true);
         if (mix == Mix.SNAPSHOT_ZIPFIAN) {
             snapshot = snapshot.thenComposeAsync(
-                    ready -> replica.checkpoint(), CompletableFuture.delayedExecutor(nanos / 2, TimeUnit.NANOSECONDS));
+                    _ -> replica.checkpoint(), CompletableFuture.delayedExecutor(nanos / 2, TimeUnit.NANOSECONDS));
         }
         accounts.takeLongestPauseNanos();
         long began = System.nanoTime();

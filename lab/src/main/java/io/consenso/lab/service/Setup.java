@@ -48,7 +48,7 @@ record Setup(int rows, int threads, int warmUpSeconds, long memoryBytes, int par
                 try (InputStream in =
                         isWanted.test(file.toString()) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
                     in.transferTo(OutputStream.nullOutputStream());
-                } catch (IOException deleted) {
+                } catch (IOException _) {
                     // A compaction has replaced it.
                 }
                 return FileVisitResult.CONTINUE;
@@ -64,7 +64,7 @@ record Setup(int rows, int threads, int warmUpSeconds, long memoryBytes, int par
     /** Waits up to 5 s for the compactions or checkpoints that a turn has left, so that they do not slow the next one. */
     static void awaitQuietMachine() throws InterruptedException {
         OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        double unused = machine.getCpuLoad();
+        double _ = machine.getCpuLoad();
         int samples = 0;
         do {
             Thread.sleep(200);

@@ -190,7 +190,7 @@ public final class Simulate implements Callable<Integer> {
     /** Runs the command and returns its exit code. */
     static int execute(String... args) {
         CommandLine line = new CommandLine(new Simulate());
-        line.setParameterExceptionHandler((e, arguments) -> {
+        line.setParameterExceptionHandler((e, _) -> {
             System.err.println("simulate: " + e.getMessage());
             return CommandLine.ExitCode.USAGE;
         });
@@ -425,7 +425,7 @@ public final class Simulate implements Callable<Integer> {
                             stopping = true;
                             try {
                                 reported.await(STOP_SECONDS_MAX, TimeUnit.SECONDS);
-                            } catch (InterruptedException e) {
+                            } catch (InterruptedException _) {
                                 Thread.currentThread().interrupt();
                             }
                         },

@@ -22,7 +22,7 @@ class BenchClusterTest {
         Load load = Load.closedLoop(16, 128, false);
         try (BenchCluster cluster = new BenchCluster(Systems.create(system), system, directory)) {
             cluster.start();
-            try (BenchConnection connection = cluster.connect(cluster.leader(), load)) {
+            try (BenchConnection _ = cluster.connect(cluster.leader(), load)) {
                 assertThat(load.measure(1).perSecond()).isPositive();
             }
             for (int member = 0; member < BenchGroup.SIZE; member++) {

@@ -22,7 +22,7 @@ class BenchServerTest {
         BenchServer.open(new EchoLimit(), group);
         Load load = isClosedLoop ? Load.closedLoop(16, 128, false) : Load.openLoop(1000, 128);
         long start = System.nanoTime();
-        try (BenchConnection connection = BenchServer.connect(group.port(0, 0), load)) {
+        try (BenchConnection _ = BenchServer.connect(group.port(0, 0), load)) {
             while (!load.hasSucceededSince(start)) {
                 Thread.onSpinWait();
             }
@@ -37,7 +37,7 @@ class BenchServerTest {
         CompletableFuture<Void> refused = new CompletableFuture<>();
         BenchServer.open(new Refusing(refused), group);
         Load load = Load.openLoop(1000, 128);
-        try (BenchConnection connection = BenchServer.connect(group.port(0, 0), load)) {
+        try (BenchConnection _ = BenchServer.connect(group.port(0, 0), load)) {
             refused.join();
             while (load.interval().failed() == 0) {
                 Thread.onSpinWait();

@@ -88,7 +88,7 @@ final class CompareTest {
         int place = table.head().indexOf(column);
         assertThat(place).as(column).isPositive();
         List<String> cells = table.rows().stream()
-                .filter(candidate -> candidate.get(0).equals(row))
+                .filter(candidate -> candidate.getFirst().equals(row))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no row " + row));
         return cells.get(place);

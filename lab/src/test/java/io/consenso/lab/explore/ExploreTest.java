@@ -202,8 +202,8 @@ class ExploreTest {
     void aContinuedExplorationGoesOnWithTheNextFamily() {
         Subject subject = new Subject(Script.named("hand-over"), Protocol.RAFT, false);
         Exploration exploration = new Exploration(subject, List.of("single", "outage"), Part.WHOLE, 1);
-        exploration.run(1, 1, failure -> {});
-        exploration.run(2, 1, failure -> {});
+        exploration.run(1, 1, _ -> {});
+        exploration.run(2, 1, _ -> {});
         assertThat(exploration.shares()).hasSize(2).allMatch(share -> share.contains(" 1 cases "));
     }
 

@@ -74,7 +74,7 @@ class ExplorerMutantTest {
             String[] words = where.split(" ", -1);
             Subject subject = new Subject(Script.named(words[0]), Protocol.named(words[1]), false);
             Exploration exploration = new Exploration(subject, List.of(words[2]), Part.WHOLE, SEED);
-            exploration.run(BUDGET, 1, failure -> {});
+            exploration.run(BUDGET, 1, _ -> {});
             return exploration.failures().stream()
                     .map(failure -> "case " + exploration.cases() + ": " + failure)
                     .findFirst()

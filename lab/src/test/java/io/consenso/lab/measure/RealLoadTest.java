@@ -17,7 +17,7 @@ class RealLoadTest {
     @Test
     void aWriterContinuesAfterAnAnswerAndAfterAFailure() throws InterruptedException {
         BlockingQueue<CompletableFuture<String>> inFlight = new LinkedBlockingQueue<>();
-        RealLoad load = RealLoad.timed(1, writer -> {
+        RealLoad load = RealLoad.timed(1, _ -> {
             CompletableFuture<String> write = new CompletableFuture<>();
             inFlight.add(write);
             return write;

@@ -86,8 +86,8 @@ public final class MutantLoader {
                 throw new IllegalStateException(
                         "mutant " + mutant.name() + " needs exactly one " + mutant.file() + ", but found " + found);
             }
-            String name = root.relativize(found.get(0)).toString().replace(File.separatorChar, '.');
-            return new Source(name.replaceFirst("\\.java$", ""), Files.readString(found.get(0)));
+            String name = root.relativize(found.getFirst()).toString().replace(File.separatorChar, '.');
+            return new Source(name.replaceFirst("\\.java$", ""), Files.readString(found.getFirst()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

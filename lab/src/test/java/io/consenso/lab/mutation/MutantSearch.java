@@ -164,7 +164,10 @@ public final class MutantSearch {
             if (found.size() != 1) {
                 throw new IllegalStateException("scenario " + scenario + " needs exactly one file, but has " + found);
             }
-            return RUNTIME_TESTS.relativize(found.get(0).getParent()).toString().replace(File.separatorChar, '.');
+            return RUNTIME_TESTS
+                    .relativize(found.getFirst().getParent())
+                    .toString()
+                    .replace(File.separatorChar, '.');
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -11,7 +11,7 @@ import io.consenso.testkit.trial.Workload;
 final class PartitionProbe extends SeedProbe {
     @Override
     <M> void run(TestedEngine<M> engine, long seed) {
-        Trial.ofPartitions(engine.factory(), partition -> new RegisterMachine())
+        Trial.ofPartitions(engine.factory(), _ -> new RegisterMachine())
                 .clients(2)
                 .workload(Workload.registers(6))
                 .electionTimeout(engine.timeout())

@@ -189,9 +189,8 @@ final class SwarmSchedule<M> {
     }
 
     private void isolateSome() {
-        cluster.isolate(cluster.replicas().stream()
-                .filter(replica -> random.nextBoolean())
-                .toList());
+        cluster.isolate(
+                cluster.replicas().stream().filter(_ -> random.nextBoolean()).toList());
     }
 
     /** Moves the clock of one replica ahead of the others, until they reach the same time. */

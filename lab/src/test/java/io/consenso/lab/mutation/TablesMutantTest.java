@@ -213,7 +213,7 @@ class TablesMutantTest {
                         .replicas(3)
                         .clients(3)
                         .faultyFor(Duration.ofSeconds(5))
-                        .workload((random, client) -> random.nextBoolean()
+                        .workload((random, _) -> random.nextBoolean()
                                 ? Request.query("", Sums.SCHEMA, Bytes.EMPTY)
                                 : Request.command("", Sums.SCHEMA, random.nextLong(10)))
                         .runOnce(number);

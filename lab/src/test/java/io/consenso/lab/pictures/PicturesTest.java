@@ -67,7 +67,7 @@ class PicturesTest {
                             String paragraph = paragraphAfter(page, picture);
                             List<String> commands = all(COMMAND, picture.svg());
                             assertThat(commands).hasSize(1);
-                            assertThat(paragraph).contains("`" + commands.get(0) + "`");
+                            assertThat(paragraph).contains("`" + commands.getFirst() + "`");
                         })));
     }
 

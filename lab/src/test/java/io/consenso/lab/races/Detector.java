@@ -22,7 +22,7 @@ final class Detector {
     }
 
     Memory memoryOf(Object process) {
-        return processes.computeIfAbsent(process, any -> new Memory());
+        return processes.computeIfAbsent(process, _ -> new Memory());
     }
 
     void check(Actor actor, Variable variable, Site site) {

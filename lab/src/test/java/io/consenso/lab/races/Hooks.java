@@ -160,7 +160,7 @@ public final class Hooks {
         if (!IS_CONCURRENT.get(object.getClass())) {
             detector.check(actor, content, sites[site]);
         } else {
-            var unused = content.order(actor, sites[site]);
+            var _ = content.order(actor, sites[site]);
         }
     }
 

@@ -56,7 +56,7 @@ final class SimulatorProbes {
         if (found.size() != 1) {
             throw new IllegalStateException(type.name + " has " + found.size() + " methods named " + name);
         }
-        return found.get(0).instructions;
+        return found.getFirst().instructions;
     }
 
     /** Returns whether this task delivers a frame or the news of a lost connection. */

@@ -41,7 +41,7 @@ final class WatchingLoader extends ClassLoader {
     /** Throws if a class could not get its probes, which a trial may have swallowed, or if no bug was planted. */
     void requireComplete() {
         if (!failures.isEmpty()) {
-            throw new IllegalStateException("a class could not be watched", failures.get(0));
+            throw new IllegalStateException("a class could not be watched", failures.getFirst());
         }
         if (unlocked.isPresent() && !hasRemovedLock) {
             throw new IllegalStateException("the trials have loaded no class " + unlocked.get() + " that has a lock");

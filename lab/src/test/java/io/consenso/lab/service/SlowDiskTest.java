@@ -100,7 +100,7 @@ class SlowDiskTest {
     public static void main(String[] args) throws Exception {
         var pages = new Pages();
         var transport = NettyTransport.bind(
-                PeerId.of("a"), "a=127.0.0.1:" + Setup.freePorts().get(0));
+                PeerId.of("a"), "a=127.0.0.1:" + Setup.freePorts().getFirst());
         try (Node node = Node.start(transport, RocksStorage.at(Path.of(args[0])))) {
             Replica replica = node.replica("pages")
                     .engine(Raft.engine())

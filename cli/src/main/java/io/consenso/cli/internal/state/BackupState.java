@@ -81,7 +81,7 @@ public final class BackupState implements StateSource, Closeable {
         }
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The process is ending.
         }
     }

@@ -52,7 +52,7 @@ public final class KeyText {
             if (parse(text).equals(isWhole ? stored : stored.slice(0, stored.length() - in.remaining()))) {
                 return text;
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // Commands can write with other codecs than the declared ones. Such a key is shown as it is stored.
         }
         return RAW + HexFormat.of().formatHex(stored.toArray());
@@ -76,7 +76,7 @@ public final class KeyText {
     /** Parses the first fields of a key. A text in the last one may go on, unless a comma follows it. */
     public Bytes parseStart(String text) {
         List<String> words = split(text);
-        boolean isClosed = words.get(words.size() - 1).isEmpty();
+        boolean isClosed = words.getLast().isEmpty();
         return encode(text, isClosed ? words.subList(0, words.size() - 1) : words, !isClosed);
     }
 

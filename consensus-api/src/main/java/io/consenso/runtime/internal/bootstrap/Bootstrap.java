@@ -35,7 +35,7 @@ public final class Bootstrap extends LoopTask {
     private final boolean isBackup;
     private final BooleanSupplier isHeld;
     private Optional<Membership> heldFounders = Optional.empty();
-    private Consumer<Hello> listener = hello -> {};
+    private Consumer<Hello> listener = _ -> {};
 
     /** The members with which this replica forms the group, until it is a member. */
     private volatile Optional<Membership> founding;

@@ -68,7 +68,7 @@ final class Founding {
     }
 
     long numberFor(PeerId peer) {
-        return numbers.computeIfAbsent(peer, unused -> context.host().random().nextLong() | 1);
+        return numbers.computeIfAbsent(peer, _ -> context.host().random().nextLong() | 1);
     }
 
     /**

@@ -59,7 +59,7 @@ final class FoundingInquiry {
         contactRounds = context.options().requestTimeout().toSeconds() < 4 ? 1 : ROUNDS;
         this.stored = stored;
         transport = context.transport();
-        founders = setup.founders().filter(voters -> isEmpty);
+        founders = setup.founders().filter(_ -> isEmpty);
         if (founders.isPresent()) {
             add(context.node().addresses().knownPeers(), ROUNDS);
         }

@@ -118,7 +118,7 @@ public final class JoinHandshake {
      */
     void heardUnknown(PeerId peer, long storageId) {
         Backoff pauses =
-                unknownPeers.computeIfAbsent(peer, unused -> new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2)));
+                unknownPeers.computeIfAbsent(peer, _ -> new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2)));
         if (pauses.tryNow(context.host().nanoTime())) {
             sendHello(peer, storageId);
         }

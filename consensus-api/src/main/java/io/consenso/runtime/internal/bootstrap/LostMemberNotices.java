@@ -97,7 +97,7 @@ public final class LostMemberNotices extends LoopTask {
                 .forEach(peer -> Objects.requireNonNull(lost.remove(peer)).run());
         // If the node knows an address already, the peer may have moved there since the take-over.
         now.forEach((peer, address) -> lost.computeIfAbsent(
-                peer, added -> addresses.offer(addresses.knows(peer) ? Map.of() : Map.of(peer, address), Set.of())));
+                peer, _ -> addresses.offer(addresses.knows(peer) ? Map.of() : Map.of(peer, address), Set.of())));
     }
 
     private void greet(PeerId peer) {

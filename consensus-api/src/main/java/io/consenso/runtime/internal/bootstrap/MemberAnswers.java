@@ -39,7 +39,7 @@ public final class MemberAnswers implements Transport.Receiver {
                 case HELLO, HELLO_CONFIRMED, CONFIG_MISMATCH -> onHello(from, envelope);
                 default -> running.add(from);
             }
-        } catch (MalformedFrameException e) {
+        } catch (MalformedFrameException _) {
             // The peer runs, whatever it wanted to say.
             running.add(from);
         }

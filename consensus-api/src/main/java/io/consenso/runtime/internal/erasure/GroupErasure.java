@@ -49,7 +49,7 @@ public final class GroupErasure {
     public static CompletableFuture<Long> run(
             GroupAdmin admin, BiFunction<PeerId, ClientRequest.Builder, CompletableFuture<ClientReply>> calls) {
         var erasure = new GroupErasure(admin, calls);
-        var unused = admin.members().thenCompose(erasure::begin).whenComplete((index, failure) -> {
+        var _ = admin.members().thenCompose(erasure::begin).whenComplete((index, failure) -> {
             if (failure == null) {
                 erasure.result.complete(index);
             } else {
@@ -93,8 +93,8 @@ public final class GroupErasure {
             return done;
         };
         return onEach(members, untilDone, GroupErasure::incomplete)
-                .thenCompose(erased -> onEach(members, untilDone, GroupErasure::incomplete))
-                .thenCompose(confirmed -> admin.members())
+                .thenCompose(_ -> onEach(members, untilDone, GroupErasure::incomplete))
+                .thenCompose(_ -> admin.members())
                 .thenApply(now -> {
                     if (!now.equals(members)) {
                         throw incomplete("the members have changed, and a new one may have fetched old files");
@@ -112,7 +112,7 @@ public final class GroupErasure {
         new TreeMap<>(prepared).forEach((member, reply) -> {
             if (reply.hasHasExpiringData()) {
                 byRetention
-                        .computeIfAbsent(reply.getFeedRetentionMillis(), any -> new ArrayList<>())
+                        .computeIfAbsent(reply.getFeedRetentionMillis(), _ -> new ArrayList<>())
                         .add(member);
             }
         });
@@ -134,7 +134,7 @@ public final class GroupErasure {
 
     /** A member that is not done delays its answer, so this needs no pause. */
     private void poll(PeerId member, EraseRequest request, CompletableFuture<EraseReply> done) {
-        var unused = ask(member, request).whenComplete((reply, failure) -> {
+        var _ = ask(member, request).whenComplete((reply, failure) -> {
             if (failure != null) {
                 done.completeExceptionally(failure);
             } else if (reply.getDone()) {
@@ -160,7 +160,7 @@ public final class GroupErasure {
         Map<PeerId, CompletableFuture<EraseReply>> replies = new TreeMap<>();
         members.members().keySet().forEach(member -> replies.put(member, call.apply(member)));
         return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
-                .handle((all, anyFailure) -> {
+                .handle((_, anyFailure) -> {
                     if (anyFailure != null) {
                         throw toFailure.apply(replies.entrySet().stream()
                                 .filter(each -> each.getValue().isCompletedExceptionally())
@@ -174,7 +174,7 @@ public final class GroupErasure {
     }
 
     private static String problemOf(CompletableFuture<?> failed) {
-        Throwable cause = causeOf(failed.handle((value, failure) -> failure).join());
+        Throwable cause = causeOf(failed.handle((_, failure) -> failure).join());
         return (cause instanceof ConsensusException.NotLeader ? "not reached, " : "") + ForeignText.reason(cause);
     }
 

@@ -87,7 +87,7 @@ public final class MemberErasure implements StatePart {
             EraseReply.Builder reply = EraseReply.newBuilder().setRun(nextNumber());
             return hasState()
                     ? barrier.get()
-                            .thenCompose(passed ->
+                            .thenCompose(_ ->
                                     request.getIsPrepared() ? CompletableFuture.completedFuture(reply) : prepare(reply))
                             .thenApply(prepared -> prepared.setAppliedIndex(apply.appliedIndex())
                                     .build())
@@ -117,7 +117,7 @@ public final class MemberErasure implements StatePart {
         var hasNoProposedSeal = new CompletableFuture<Boolean>();
         context.callbacks().failAfter(context.options().requestTimeout(), hasNoProposedSeal);
         pollSeals(index, hasNoProposedSeal);
-        return hasNoProposedSeal.thenCompose(passed -> expired.prepare(reply));
+        return hasNoProposedSeal.thenCompose(_ -> expired.prepare(reply));
     }
 
     private void pollSeals(long index, CompletableFuture<Boolean> result) {
@@ -212,7 +212,7 @@ public final class MemberErasure implements StatePart {
         }
         // Without the reserved rows, the directory belongs to a wrapper, which may have further files.
         return state.feature(ReservedRows.class)
-                .flatMap(rows -> state.feature(ErasableState.class))
+                .flatMap(_ -> state.feature(ErasableState.class))
                 .orElseThrow(() -> new ConsensusException.NotSupported(
                         "of the states in files, only a RocksStateMachine can be erased"))
                 .erasure(context.storage().stateDisk()::availableBytes);

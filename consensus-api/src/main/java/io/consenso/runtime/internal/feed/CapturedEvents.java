@@ -38,7 +38,7 @@ final class CapturedEvents implements HeaderWriter {
         }
         SnapshotHeader others = header.toBuilder().clearFeed().build();
         StoredFeed.Builder feed = header.getFeed().toBuilder()
-                .setKeptFrom(chunks.get(0).start().stored())
+                .setKeptFrom(chunks.getFirst().start().stored())
                 .clearSegmentMillis();
         chunks.forEach(chunk -> feed.addSegmentMillis(chunk.firstMillis()).addSegmentMillis(chunk.lastMillis()));
         StoredFeed rest = feed.addAllSegmentMillis(header.getFeed().getSegmentMillisList())

@@ -81,7 +81,7 @@ public final class ConsumerPositions {
             // The entries without events before this one are no lag.
             isAnyIdle = false;
             Map<String, Stored> next = new TreeMap<>(table);
-            next.replaceAll((name, stored) -> stored.waitingFrom() == 0
+            next.replaceAll((_, stored) -> stored.waitingFrom() == 0
                     ? new Stored(stored.runner(), stored.handled(), stored.createdAt(), index)
                     : stored);
             table = next;

@@ -255,7 +255,7 @@ final class ConsumerRunner {
                 EventPosition from =
                         nextPage != null ? nextPage : stored.handled().in(Optional.empty());
                 reading = feed.read(from, PAGE_BYTES, Long.MAX_VALUE);
-                var unused = reading.whenComplete((page, thrown) -> signal());
+                var _ = reading.whenComplete((_, _) -> signal());
             }
             CompletableFuture<FeedPage> read = reading;
             if (!read.isDone()) {

@@ -214,7 +214,7 @@ final class EventStore implements HeaderReader.Events {
         Overflow older = spilled();
         if (older != null) {
             long extraBytes = burst.extraBytes();
-            older.dropWhile((end, laterBytes) -> laterBytes - extraBytes >= heapBytesMax - kept.bytes());
+            older.dropWhile((_, laterBytes) -> laterBytes - extraBytes >= heapBytesMax - kept.bytes());
             long before = older.writtenBytes();
             older.dropWhile((end, laterBytes) ->
                     lacksRoom(laterBytes, fittingBytes) && end.index() <= publishedIndex && !backlog.needs(end));
@@ -275,7 +275,7 @@ final class EventStore implements HeaderReader.Events {
         dropOverflowIf(() -> burst.extraBytes() == 0 && !isSpilling);
         Overflow older = spilled();
         if (older != null) {
-            older.dropWhile((end, laterBytes) -> laterBytes - burst.extraBytes() >= heapBytesMax);
+            older.dropWhile((_, laterBytes) -> laterBytes - burst.extraBytes() >= heapBytesMax);
         }
     }
 

@@ -224,7 +224,7 @@ public final class Feed {
             // First, so that no event slips in between the attempt and the wait.
             waiting.add(request);
         }
-        var unused = request.page().whenComplete((page, failure) -> forget(request));
+        var _ = request.page().whenComplete((_, _) -> forget(request));
         answer(request, false);
         if (untilNanos != Long.MAX_VALUE && !request.page().isDone()) {
             armSweep();
@@ -349,7 +349,7 @@ public final class Feed {
         List<Bytes> segments =
                 read.parts().stream().map(OlderEvents.Part::events).toList();
         FeedPage page = page(request, segments, published());
-        int firstBytes = segments.get(0).length();
+        int firstBytes = segments.getFirst().length();
         if (firstBytes > 2L * request.bytesMax() && firstBytes > 2L * page.length()) {
             // A slice would keep the whole part in memory, once for each reader.
             page = new FeedPage(Bytes.wrap(page.events().toArray()), page.next());

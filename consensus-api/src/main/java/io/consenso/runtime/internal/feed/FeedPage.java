@@ -31,6 +31,6 @@ public record FeedPage(List<Bytes> parts, EventPosition next) {
 
     /** Returns the events as {@link EventReader} reads them. Copies them if there are several parts. */
     Bytes events() {
-        return parts.size() == 1 ? parts.get(0) : Bytes.concat(parts);
+        return parts.size() == 1 ? parts.getFirst() : Bytes.concat(parts);
     }
 }

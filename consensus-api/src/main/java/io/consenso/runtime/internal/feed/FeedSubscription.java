@@ -184,7 +184,7 @@ final class FeedSubscription implements Flow.Subscription {
     private CompletableFuture<FeedPage> read() {
         if (reading == null) {
             reading = hasPermit ? source.readAhead(nextPage) : source.read(nextPage);
-            var unused = reading.whenComplete((page, thrown) -> signal());
+            var _ = reading.whenComplete((_, _) -> signal());
         }
         return reading;
     }
@@ -201,7 +201,7 @@ final class FeedSubscription implements Flow.Subscription {
         events = new EventReader(encoded);
         nextPage = page.next();
         if (hasPermit) {
-            var unused = read();
+            var _ = read();
         }
     }
 
@@ -209,7 +209,7 @@ final class FeedSubscription implements Flow.Subscription {
         var reader = new EventReader(encoded);
         try {
             reader.next();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // Its delivery reports that.
             return false;
         }

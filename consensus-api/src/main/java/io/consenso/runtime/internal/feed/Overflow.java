@@ -92,7 +92,7 @@ final class Overflow implements OlderEvents {
         unwritten.add(block);
         unwrittenBytes += block.events().length();
         long keptBytes = bytesMax.getAsLong();
-        dropWhile((end, laterBytes) -> laterBytes >= keptBytes);
+        dropWhile((_, laterBytes) -> laterBytes >= keptBytes);
         return unwrittenBytes >= UNWRITTEN_BYTES_MAX;
     }
 
@@ -303,7 +303,7 @@ final class Overflow implements OlderEvents {
     /** Drops all events, also later ones. */
     synchronized void close() {
         isClosed = true;
-        dropWhile((end, laterBytes) -> true);
+        dropWhile((_, _) -> true);
         replaceFile(null);
     }
 }

@@ -74,7 +74,7 @@ final class PendingChanges {
 
     /** Removes all changes, and returns those of each entry. */
     synchronized List<List<ConsumerChange>> take() {
-        return take(change -> true);
+        return take(_ -> true);
     }
 
     /** Removes all changes, and returns only the removals. */

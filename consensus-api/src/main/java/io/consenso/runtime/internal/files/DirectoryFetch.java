@@ -195,7 +195,7 @@ public final class DirectoryFetch implements Writing {
                 FileReading.verify(fetched, file, OutputStream.nullOutputStream());
             }
             return true;
-        } catch (DamagedFileException e) {
+        } catch (DamagedFileException _) {
             Files.deleteIfExists(fetched);
             return false;
         }

@@ -51,7 +51,7 @@ public final class DirectoryHeader {
             if (!isMarked(CodedInputStream.newInstance(new LimitedStream(in, bytes)))) {
                 return Optional.empty();
             }
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             // Restoring reports this.
             return Optional.empty();
         }

@@ -117,7 +117,7 @@ public final class DirectoryStore implements SnapshotStore {
     public Optional<DirectorySnapshot> current() {
         try {
             return heads.latest().flatMap(this::withHead);
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return Optional.empty();
         }
     }

@@ -79,7 +79,7 @@ public final class FileDamage {
     void verifyIfMarked() throws IOException {
         if (Files.exists(files.checkMark())) {
             LOG.info("verifying the files in {}, because of damage or a halt", files.storedFiles());
-            var unused = verifyAll();
+            var _ = verifyAll();
         }
     }
 

@@ -28,7 +28,7 @@ final class FileReading {
             if (Files.size(path) != file.length()) {
                 throw DamagedFileException.changed(file);
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw DamagedFileException.missing(file);
         }
     }

@@ -33,7 +33,7 @@ public final class Leftovers {
                         .anyMatch(file -> !listed.contains(String.valueOf(file.getFileName())))) {
             return false;
         }
-        for (Path directory : List.of(files.storedFiles(), live.get(0), root)) {
+        for (Path directory : List.of(files.storedFiles(), live.getFirst(), root)) {
             files.disk().sync(directory);
         }
         return true;

@@ -38,7 +38,7 @@ public final class PinnedSnapshot implements Closeable {
         this.whole = whole;
         directory = directories.flatMap(known -> known.find(whole));
         // A start deletes such a directory if a crash has left it.
-        links = directory.map(any -> directories.orElseThrow().files().newCapture());
+        links = directory.map(_ -> directories.orElseThrow().files().newCapture());
         stream = store.open(whole);
         try {
             if (links.isPresent()) {

@@ -143,7 +143,7 @@ public final class StateFiles {
     static boolean isSameFile(Path one, Path other) throws IOException {
         try {
             return Files.isSameFile(one, other);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return false;
         }
     }

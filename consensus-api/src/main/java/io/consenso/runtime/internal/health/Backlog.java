@@ -22,7 +22,7 @@ final class Backlog {
 
     void onCommit(long index, long nowNanos) {
         if (index > Math.max(committed, applied)
-                && (marks.isEmpty() || nowNanos - marks.get(marks.size() - 1).nanos() >= SPACING_NANOS)) {
+                && (marks.isEmpty() || nowNanos - marks.getLast().nanos() >= SPACING_NANOS)) {
             marks.add(new Mark(committed + 1, nowNanos));
             if (marks.size() > MARKS_MAX) {
                 thin();
@@ -62,6 +62,7 @@ final class Backlog {
     }
 
     Duration age(long nowNanos) {
-        return Duration.ofNanos(marks.isEmpty() ? 0 : nowNanos - marks.get(0).nanos());
+        return Duration.ofNanos(
+                marks.isEmpty() ? 0 : nowNanos - marks.getFirst().nanos());
     }
 }

@@ -68,7 +68,7 @@ public final class LearnerLags extends LoopTask implements EnvelopeFields {
                 progress.role() == Role.LEADER ? progress.membership().learners() : Set.of();
         backlogs.keySet().retainAll(learners);
         for (PeerId learner : learners) {
-            backlogs.computeIfAbsent(learner, id -> new Backlog()).onCommit(progress.commitIndex(), nowNanos);
+            backlogs.computeIfAbsent(learner, _ -> new Backlog()).onCommit(progress.commitIndex(), nowNanos);
         }
     }
 }

@@ -95,7 +95,7 @@ final class MembershipRequests {
         /** Removes white space around each address. A blank address stays, because an empty one has a meaning. */
         private static Membership withStrippedAddresses(Membership members) {
             SortedMap<PeerId, Member> details = new TreeMap<>(members.members());
-            details.replaceAll((peer, member) -> {
+            details.replaceAll((_, member) -> {
                 String address = member.address();
                 return new Member(
                         member.number(),

@@ -90,7 +90,7 @@ final class StorageIdProposal {
                         || !lacksId(name)
                         || versions.refusal(version.get(), Set.of(name)).isPresent());
         Optional<Membership> withIds = isLeader && members.change().isEmpty() ? withIds(members) : Optional.empty();
-        withIds.filter(unused -> mayChange).ifPresent(engine::changeMembership);
+        withIds.filter(_ -> mayChange).ifPresent(engine::changeMembership);
         isIdle = withIds.isEmpty();
     }
 

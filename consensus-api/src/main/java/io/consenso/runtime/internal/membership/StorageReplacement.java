@@ -21,23 +21,22 @@ public record StorageReplacement(Changes changes, PeerId peer) {
     public CompletableFuture<Membership> begin(Membership before) {
         Membership.Member lost = before.member(peer);
         CompletableFuture<Membership> replaced = new CompletableFuture<>();
-        var unused = changes.change(before.without(peer), Optional.of(peer), false)
-                .whenComplete((rest, failure) -> {
-                    if (failure != null) {
-                        replaced.completeExceptionally(failure);
-                    } else if (lost.isWitness()) {
-                        addAgain(rest.withWitness(peer, lost.address()), replaced);
-                    } else if (before.learners().contains(peer)) {
-                        addAgain(rest.withLearner(peer, lost.address()), replaced);
-                    } else {
-                        addAgain(rest.withVoter(peer, lost.address()), replaced);
-                    }
-                });
+        var _ = changes.change(before.without(peer), Optional.of(peer), false).whenComplete((rest, failure) -> {
+            if (failure != null) {
+                replaced.completeExceptionally(failure);
+            } else if (lost.isWitness()) {
+                addAgain(rest.withWitness(peer, lost.address()), replaced);
+            } else if (before.learners().contains(peer)) {
+                addAgain(rest.withLearner(peer, lost.address()), replaced);
+            } else {
+                addAgain(rest.withVoter(peer, lost.address()), replaced);
+            }
+        });
         return replaced;
     }
 
     private void addAgain(Membership requested, CompletableFuture<Membership> replaced) {
-        var unused = changes.change(requested, Optional.empty(), false).whenComplete((members, failure) -> {
+        var _ = changes.change(requested, Optional.empty(), false).whenComplete((members, failure) -> {
             if (failure == null) {
                 replaced.complete(members);
             } else {

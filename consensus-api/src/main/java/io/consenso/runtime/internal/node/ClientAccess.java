@@ -30,7 +30,7 @@ public final class ClientAccess {
 
     /** Lets the next replica of the group ignore the clients that fail this test. Null withdraws the test. */
     public void restrict(String group, @Nullable Predicate<PeerId> isServed) {
-        restrictions.compute(group, (name, before) -> isServed);
+        restrictions.compute(group, (_, _) -> isServed);
     }
 
     /** Passes the frames of the clients of a group to its replica. */
@@ -54,7 +54,7 @@ public final class ClientAccess {
 
     /** Sets what gets the replies to the client in this process. It must only queue them. Null drops them. */
     public void setOwnClient(String group, @Nullable Consumer<Bytes> client) {
-        ownClients.compute(group, (name, before) -> client);
+        ownClients.compute(group, (_, _) -> client);
     }
 
     /** Passes a frame of the client in this process to the replica, if there is one. */

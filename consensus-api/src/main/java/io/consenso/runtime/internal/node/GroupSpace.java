@@ -108,7 +108,7 @@ public final class GroupSpace {
         if (isApplying && olderBytes + newerBytes >= reserve.unappliedBytesMax()) {
             return false;
         }
-        newerIndex = entries.get(entries.size() - 1).index();
+        newerIndex = entries.getLast().index();
         newerBytes += Entry.sizeOf(entries);
         return true;
     }

@@ -84,7 +84,7 @@ final class HeldWrites {
     private static long lowestChanged(Log.Batch batch) {
         long added = batch.entries().isEmpty()
                 ? Long.MAX_VALUE
-                : batch.entries().get(0).index();
+                : batch.entries().getFirst().index();
         return Math.min(added, batch.truncateFrom().orElse(Long.MAX_VALUE));
     }
 }

@@ -92,7 +92,7 @@ final class PeerAddress {
             main = Optional.of(successor);
             tried = address.equals(successor) ? tried : Optional.empty();
         }
-        if (stored.compute(address, (key, count) -> count == null || count == 1 ? null : count - 1) == null) {
+        if (stored.compute(address, (_, count) -> count == null || count == 1 ? null : count - 1) == null) {
             invalid.remove(address);
         }
         update();
@@ -202,7 +202,7 @@ final class PeerAddress {
             setAlternatives(all);
         }
         Optional<String> wanted = stored.isEmpty() && !requested.isEmpty()
-                ? Optional.of(requested.get(requested.size() - 1))
+                ? Optional.of(requested.getLast())
                 : main.filter(address -> !address.equals(HIDDEN));
         tried = tried.filter(all::contains);
         Optional<String> selected = tried.or(() -> wanted);
@@ -236,7 +236,7 @@ final class PeerAddress {
         if (main.isEmpty() || !used.contains(main.get())) {
             used.stream()
                     .filter(address -> !address.equals(HIDDEN))
-                    .reduce((earlier, later) -> later)
+                    .reduce((_, later) -> later)
                     .ifPresent(newest -> main = Optional.of(newest));
         }
     }

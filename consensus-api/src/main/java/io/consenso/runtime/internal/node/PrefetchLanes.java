@@ -118,7 +118,7 @@ public final class PrefetchLanes {
                 idle.pop();
                 isStarting = true;
             }
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // The apply lane reads the rows itself, so no replica needs to halt. The next task tries again.
         }
     }

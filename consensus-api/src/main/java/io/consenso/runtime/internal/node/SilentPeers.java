@@ -46,7 +46,7 @@ final class SilentPeers {
         if (watched.isEmpty()) {
             return false;
         }
-        Silence silence = watched.computeIfPresent(peer, (id, before) -> before.sent(host.nanoTime()));
+        Silence silence = watched.computeIfPresent(peer, (_, before) -> before.sent(host.nanoTime()));
         return silence != null && silence.steps() > STEPS_MAX && watched.replace(peer, silence, Silence.NONE);
     }
 }

@@ -146,7 +146,7 @@ public final class Prefetch implements StatePart {
         }
         if (commands != null && !entries.isEmpty()) {
             commands.setSlice(entries);
-            commands.appliedBefore(entries.get(0).index(), 0);
+            commands.appliedBefore(entries.getFirst().index(), 0);
         }
         fill();
     }

@@ -72,7 +72,7 @@ final class UpcomingCommands {
                     prefetch(state, command, window.add(index, at, command.length()));
                 }
             }
-        } catch (MalformedFrameException | UncheckedIOException e) {
+        } catch (MalformedFrameException | UncheckedIOException _) {
             // The apply lane reports the entry when it reaches it.
             moveBehind(index);
         }
@@ -81,7 +81,7 @@ final class UpcomingCommands {
     private void prefetch(RowPrefetch state, Bytes command, Executor reads) {
         try {
             state.command(codec.decode(command), reads);
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             // The codec or idempotencyKey has thrown. That counts only when the command is applied.
         }
     }
@@ -107,13 +107,13 @@ final class UpcomingCommands {
     }
 
     private @Nullable Entry entryAt(long wanted) {
-        long offset = slice.isEmpty() ? -1 : wanted - slice.get(0).index();
+        long offset = slice.isEmpty() ? -1 : wanted - slice.getFirst().index();
         if (offset >= 0 && offset < slice.size()) {
             return slice.get((int) offset);
         }
         List<Entry> found =
                 wanted <= tail.lastIndex() && tail.isInMemory(wanted) ? tail.entries(wanted, wanted + 1, 1) : List.of();
-        return found.isEmpty() ? null : found.get(0);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /** Drops all reads that have not begun. The next {@link #fill} starts again at the first command that is not applied. */

@@ -97,7 +97,7 @@ public final class Pacing extends LoopTask {
         }
         long lastIndex = Math.max(
                 loop.tail().lastIndex(),
-                appended.isEmpty() ? 0 : appended.get(appended.size() - 1).index());
+                appended.isEmpty() ? 0 : appended.getLast().index());
         speed.choose(ready, lastIndex, stops.hasLeader(ready.progress()), nowNanos);
     }
 

@@ -53,15 +53,14 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
             case REPLACE_STORAGE ->
                 replica.replaceStorage(PeerId.of(request.getReplaceStorage())).thenApply(AdminCalls::members);
             case TRANSFER_TO ->
-                replica.transferLeadership(PeerId.of(request.getTransferTo()))
-                        .thenApply(done -> ClientReply.newBuilder());
+                replica.transferLeadership(PeerId.of(request.getTransferTo())).thenApply(_ -> ClientReply.newBuilder());
             case REMOVE_CONSUMER ->
-                replica.removeConsumer(request.getRemoveConsumer()).thenApply(name -> ClientReply.newBuilder());
+                replica.removeConsumer(request.getRemoveConsumer()).thenApply(_ -> ClientReply.newBuilder());
             case SKIP_EVENT ->
                 replica.skipEvent(
                                 request.getSkipEvent().getConsumer(),
                                 Place.decode(request.getSkipEvent().getNext()))
-                        .thenApply(event -> ClientReply.newBuilder());
+                        .thenApply(_ -> ClientReply.newBuilder());
             case RAISE_VERSION ->
                 replica.raiseVersion()
                         .thenApply(raised -> ClientReply.newBuilder().setVersion(EntryCodec.toProto(raised)));
@@ -88,13 +87,13 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
 
     private CompletableFuture<ClientReply.Builder> checkpoint(boolean isLinearizable) {
         // Only a backup asks for a linearizable one.
-        Optional<String> difference = replica.difference().filter(text -> isLinearizable);
+        Optional<String> difference = replica.difference().filter(_ -> isLinearizable);
         if (difference.isPresent()) {
             return CompletableFuture.failedFuture(
                     new ConsensusException.NotSupported(context.self() + " gives no backup: " + difference.get()));
         }
         CompletableFuture<SnapshotMeta> taken = isLinearizable
-                ? replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE, null).thenCompose(passed -> replica.checkpoint())
+                ? replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE, null).thenCompose(_ -> replica.checkpoint())
                 : replica.checkpoint();
         return taken.thenApply(meta -> ClientReply.newBuilder()
                 .setChunk(SnapshotChunk.newBuilder().setIndex(meta.index()).setEpoch(meta.epoch())));

@@ -117,7 +117,7 @@ public final class ClientServer implements Transport.Receiver {
             return true;
         }
         long now = context.host().nanoTime();
-        if (now - pausedAtNanos.computeIfAbsent(client, peer -> now) < PAUSE_NANOS_MAX) {
+        if (now - pausedAtNanos.computeIfAbsent(client, _ -> now) < PAUSE_NANOS_MAX) {
             return false;
         }
         router.dropped();
@@ -386,7 +386,7 @@ public final class ClientServer implements Transport.Receiver {
         ReadMode mode = mode(query).withTimeout(Duration.ofNanos(query.getTimeoutNanos()));
         CompletableFuture<Bytes> answer = replica.query(frame.query(), mode, remote);
         timedQueries.put(answer, client);
-        return answer.whenComplete((value, failure) -> timedQueries.remove(answer));
+        return answer.whenComplete((_, _) -> timedQueries.remove(answer));
     }
 
     private CompletableFuture<CallAnswer> administer(

@@ -40,7 +40,7 @@ final class IncomingCalls {
             // The caller tries again, perhaps at another leader.
             return;
         } else if (call.getRequest().hasStatus()) {
-            var unused = execute(from, call);
+            var _ = execute(from, call);
         } else {
             long ticket = channel.newNumber();
             deduplicator.issue(ticket, from);

@@ -150,7 +150,7 @@ public final class MemberCalls implements Transport.Receiver {
             fail(call, refusal.get());
         } else if (target.equals(Optional.of(context.self()))) {
             call.executor = context.self();
-            var unused = admin.execute(call.frame.getRequest()).thenAccept(reply -> complete(call, reply));
+            var _ = admin.execute(call.frame.getRequest()).thenAccept(reply -> complete(call, reply));
         } else if (target.isPresent()) {
             context.identity().get().map(IdentityCodec::encode).ifPresent(call.frame::setIdentity);
             channel.send(target.get(), call.frame);

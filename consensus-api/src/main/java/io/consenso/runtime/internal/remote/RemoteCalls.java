@@ -147,7 +147,7 @@ final class RemoteCalls {
         } else if (admit(id, call, own, request, frameBytes)) {
             boolean isKept =
                     ClientFrame.isChange(request) && context.transport().mayAdminister(client);
-            var unused = execute.apply(own.backpressure(), call::beginQuery)
+            var _ = execute.apply(own.backpressure(), call::beginQuery)
                     .thenAccept(answer -> finish(id, call, answer, isKept));
         }
     }
@@ -166,7 +166,7 @@ final class RemoteCalls {
             limit.release(frameBytes);
             return refuse(id, request, request.hasQuery() && !isClosed);
         }
-        var unused = call.ended().thenRun(() -> {
+        var _ = call.ended().thenRun(() -> {
             limit.release(frameBytes);
             release.get().run();
         });

@@ -158,7 +158,7 @@ public final class Convergence extends LoopTask {
     }
 
     private void advance() {
-        if (question != null && membersWithout(any -> true).isEmpty()) {
+        if (question != null && membersWithout(_ -> true).isEmpty()) {
             if (differing == null && membersWithout(ConvergenceStep::hasDigest).isEmpty()) {
                 choose(question.getDigest());
             }
@@ -188,7 +188,7 @@ public final class Convergence extends LoopTask {
                     question.toBuilder().setConfirmed(differing != null).build());
         }
         if (question != null) {
-            for (PeerId peer : membersWithout(any -> true)) {
+            for (PeerId peer : membersWithout(_ -> true)) {
                 send(peer, question);
             }
         }

@@ -46,7 +46,7 @@ final class EntryReports {
                         .setPayload(
                                 UnsafeByteOperations.unsafeWrap(entry.payload().toArray()));
             }
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return Optional.empty();
         }
         for (long at : List.of(question.getIntactIndex(), index, index + 1, log.lastIndex())) {
@@ -62,7 +62,7 @@ final class EntryReports {
     static OptionalLong epochAt(LogView log, long index) {
         try {
             return log.epochAt(index);
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return OptionalLong.empty();
         }
     }

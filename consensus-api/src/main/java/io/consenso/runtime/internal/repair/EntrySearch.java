@@ -95,7 +95,7 @@ final class EntrySearch {
         try {
             reading.run();
             return true;
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return false;
         }
     }

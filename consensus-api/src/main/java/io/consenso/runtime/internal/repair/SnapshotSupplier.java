@@ -87,7 +87,7 @@ public final class SnapshotSupplier {
             }
             if (need.hasQuestion() && progress.leader().isEmpty() && log.isWritten()) {
                 Optional<Membership> members =
-                        Optional.of(progress.membership()).filter(any -> isMember && !(engine instanceof IdleEngine));
+                        Optional.of(progress.membership()).filter(_ -> isMember && !(engine instanceof IdleEngine));
                 EntryReports.write(need.getQuestion(), log.tail(), members).ifPresent(supply::setReport);
             }
         }

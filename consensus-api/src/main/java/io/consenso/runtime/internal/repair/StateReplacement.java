@@ -111,7 +111,7 @@ final class StateReplacement {
             running.askNext(neededIndex, List.of());
         }
         // The engine has not asked for this snapshot, so it must already have committed all entries in it.
-        snapshots.fetch(offer.filter(any -> fetchedIndex <= loop.handedToApply()), running::failed);
+        snapshots.fetch(offer.filter(_ -> fetchedIndex <= loop.handedToApply()), running::failed);
     }
 
     void leaderChanged() {
@@ -125,7 +125,7 @@ final class StateReplacement {
         LOG.warn("{}: {}", loop.context().name(), result);
         search = null;
         description = Optional.empty();
-        snapshots.fetch(Optional.empty(), failed -> {});
+        snapshots.fetch(Optional.empty(), _ -> {});
         hold.set(false);
         loop.appliedState().proceed();
     }

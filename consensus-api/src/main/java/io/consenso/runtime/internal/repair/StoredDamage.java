@@ -222,10 +222,10 @@ public final class StoredDamage {
                         last = Optional.of(MembershipCodec.decode(entry.payload()));
                     }
                 }
-                entries = log.entries(entries.get(entries.size() - 1).index() + 1, end, READ_BYTES_MAX);
+                entries = log.entries(entries.getLast().index() + 1, end, READ_BYTES_MAX);
             }
             return last;
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             // The storage now reports this damage, too.
             return Optional.empty();
         }

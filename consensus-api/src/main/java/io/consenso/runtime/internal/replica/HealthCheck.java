@@ -93,12 +93,12 @@ record HealthCheck(
         boolean isCutOff = !parts.loop.current().isMember()
                 || parts.loop.end().progress().leader().isEmpty();
         var mismatches = parts.features.bootstrap.formation().mismatches();
-        advice.get().or(() -> mismatches.advice().filter(text -> isCutOff)).ifPresent(found::add);
+        advice.get().or(() -> mismatches.advice().filter(_ -> isCutOff)).ifPresent(found::add);
         found.addAll(context.problems().explanations());
         addAdviceOfFeatures(found);
         // Without a late command, the holds would only repeat the problem.
         CommandWaits waits = new CommandWaits(parts.loop);
-        waits.text().filter(text -> waits.isCommandLate()).ifPresent(found::add);
+        waits.text().filter(_ -> waits.isCommandLate()).ifPresent(found::add);
     }
 
     private List<String> warnings() {

@@ -145,7 +145,7 @@ final class ReplicaAssembly {
             // After all else that can fail, because a running loop votes and writes.
             loop.start();
         } catch (Throwable t) {
-            clients.ifPresent(server -> context.node().addresses().clients().stopServing(context.group()));
+            clients.ifPresent(_ -> context.node().addresses().clients().stopServing(context.group()));
             throw t;
         }
         features.effects.start();
@@ -171,7 +171,7 @@ final class ReplicaAssembly {
         // First, so that the last positions enter the log before the hand-over.
         features.effects.consumers().stop(ReplicaContext.closedFault());
         handOverBegun = loop.batcher().flush().thenRun(() -> {
-            var unused = loop.end().prepareStop();
+            var _ = loop.end().prepareStop();
         });
         return true;
     }

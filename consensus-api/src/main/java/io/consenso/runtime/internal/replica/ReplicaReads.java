@@ -137,13 +137,13 @@ final class ReplicaReads {
             result.set(function.apply(view));
             return Bytes.EMPTY;
         });
-        return MappedFuture.of(ran, empty -> result.get());
+        return MappedFuture.of(ran, _ -> result.get());
     }
 
     CompletableFuture<List<WaitingTimer>> timers(String prefix, @Nullable String after) {
         AtomicReference<List<WaitingTimer>> page = new AtomicReference<>(List.of());
         Runnable list = () -> page.set(effects.timers().timers().page(prefix, after));
-        return MappedFuture.of(query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null, list), passed -> page.get());
+        return MappedFuture.of(query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null, list), _ -> page.get());
     }
 
     /** Answers an administrator's question about tables or timers, as a linearizable read. */
@@ -176,7 +176,7 @@ final class ReplicaReads {
                 ? CompletableFuture.failedFuture(noFeed())
                 : MappedFuture.of(
                         query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null),
-                        passed -> EventPosition.after(position.get()));
+                        _ -> EventPosition.after(position.get()));
     }
 
     private ConsensusException noFeed() {

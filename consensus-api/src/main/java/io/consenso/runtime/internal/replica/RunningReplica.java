@@ -469,7 +469,7 @@ public final class RunningReplica implements ServedReplica {
                 ? status().membership().members().keySet()
                 : context.node().addresses().knownPeers();
         return Silence.failedConnections(context.transport(), peers)
-                .filter(text -> leader.get().isEmpty())
+                .filter(_ -> leader.get().isEmpty())
                 .map(text -> text + "; ")
                 .orElse("");
     }

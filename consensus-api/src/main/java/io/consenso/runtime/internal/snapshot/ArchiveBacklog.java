@@ -57,7 +57,7 @@ final class ArchiveBacklog {
         long bytes = 0;
         for (long index = after; index < last; ) {
             List<Entry> entries = log.entries(index + 1, last + 1, readBytes);
-            index = entries.isEmpty() ? last : entries.get(entries.size() - 1).index();
+            index = entries.isEmpty() ? last : entries.getLast().index();
             bytes += Entry.sizeOf(entries);
             lengths = lengths.and(index, bytes);
         }

@@ -72,7 +72,7 @@ public final class FetchWindow {
         List<Chunk> due = new ArrayList<>(remainders);
         remainders.clear();
         if (!underWay.isEmpty() && nowNanos - movedAtNanos >= timeoutNanos) {
-            underWay.replaceAll((offset, late) -> new Requested(late.chunk(), late.atNanos(), true, true));
+            underWay.replaceAll((_, late) -> new Requested(late.chunk(), late.atNanos(), true, true));
             underWay.keySet().forEach(offset -> due.add(new Chunk(offset, 0)));
             timeoutNanos = Math.min(TIMEOUT_NANOS_MAX, 2 * timeoutNanos);
             movedAtNanos = nowNanos;

@@ -40,7 +40,7 @@ public final class IntactSnapshots implements SnapshotStore {
     public IntactSnapshots(ReplicaContext context, Optional<DiskState> state) throws IOException {
         storage = context.storage();
         group = context.group();
-        directories = state.map(any -> new DirectoryStore(storage, group, stateFiles(context)));
+        directories = state.map(_ -> new DirectoryStore(storage, group, stateFiles(context)));
         live = state.map(files -> new LiveDirectory(context.name(), files, directories.orElseThrow()));
         store = directories.isPresent() ? directories.get() : storage.snapshots(group);
         if (directories.isPresent()) {
@@ -144,7 +144,7 @@ public final class IntactSnapshots implements SnapshotStore {
     public Optional<Stored> latestEvenIfDamaged() {
         try {
             return store.latest();
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             // A new snapshot may have replaced the damaged one just now.
             return isDamaged() ? Optional.empty() : store.latest();
         }

@@ -31,7 +31,7 @@ record LogLengths(List<Point> points, Point restored) {
     }
 
     private Point last() {
-        return points.get(points.size() - 1);
+        return points.getLast();
     }
 
     /** Returns these lengths with another one. */
@@ -47,7 +47,7 @@ record LogLengths(List<Point> points, Point restored) {
 
     /** Returns the position of the inner point whose neighbours are closest, compared with their distance from the end. */
     private static int closest(List<Point> points) {
-        long end = points.get(points.size() - 1).bytes();
+        long end = points.getLast().bytes();
         int best = 1;
         double least = Double.MAX_VALUE;
         for (int i = 1; i < points.size() - 1; i++) {

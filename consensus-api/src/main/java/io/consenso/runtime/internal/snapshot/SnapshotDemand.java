@@ -110,7 +110,7 @@ public final class SnapshotDemand extends LoopTask {
         }
         isTaking = true;
         CompletableFuture<SnapshotMeta> taken = new CompletableFuture<>();
-        var unused = taken.whenComplete((meta, failure) -> {
+        var _ = taken.whenComplete((_, failure) -> {
             if (failure != null) {
                 pausedUntilNanos = host.nanoTime() + FAILURE_PAUSE_NANOS;
             }

@@ -29,10 +29,10 @@ final class SnapshotExchange extends LoopTask {
     private final Compaction compaction;
     private final StateTrust trust;
     private final Inbox inbox;
-    private Snapshots.Receiver<SnapshotNeed> repairNeeds = (from, need) -> {};
-    private Snapshots.Receiver<SnapshotChunk> repairAnswers = (from, answer) -> {};
+    private Snapshots.Receiver<SnapshotNeed> repairNeeds = (_, _) -> {};
+    private Snapshots.Receiver<SnapshotChunk> repairAnswers = (_, _) -> {};
     private Optional<Progress.Fetch> requested = Optional.empty();
-    private Consumer<Progress.Fetch> requestFailed = fetch -> {};
+    private Consumer<Progress.Fetch> requestFailed = _ -> {};
 
     SnapshotExchange(
             TaskContext loop,

@@ -55,7 +55,7 @@ public final class Snapshots {
     private final SnapshotDemand demand;
     private final SnapshotExchange exchange;
     private final Queue<CompletableFuture<SnapshotMeta>> checkpoints = new ConcurrentLinkedQueue<>();
-    private Consumer<String> stateDamaged = cause -> {};
+    private Consumer<String> stateDamaged = _ -> {};
     private volatile boolean isClosed;
 
     /** Handles a parsed message of a peer. */
@@ -165,7 +165,7 @@ public final class Snapshots {
     private static boolean isMissingFromLog(long snapshotIndex, LogView tail) {
         try {
             return tail.epochAt(snapshotIndex).isEmpty();
-        } catch (UncheckedIOException damaged) {
+        } catch (UncheckedIOException _) {
             // The entry exists, and a repair follows.
             return false;
         }
@@ -178,7 +178,7 @@ public final class Snapshots {
                 installation.restoreNow(snapshot.get(), false);
             }
             return snapshot;
-        } catch (DamagedSnapshotException e) {
+        } catch (DamagedSnapshotException _) {
             return Optional.empty();
         }
     }

@@ -148,7 +148,7 @@ public final class Timers {
         List<Timer> page = parkedFrom(0);
         while (!page.isEmpty()) {
             page.forEach(timer -> reschedule(timer, 0));
-            page = parkedFrom(page.get(page.size() - 1).number() + 1);
+            page = parkedFrom(page.getLast().number() + 1);
         }
     }
 

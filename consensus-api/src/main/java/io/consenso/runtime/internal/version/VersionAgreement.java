@@ -48,7 +48,7 @@ public final class VersionAgreement {
 
     private boolean isRefused;
     private boolean isPreparing;
-    private Predicate<Version> preparation = raised -> true;
+    private Predicate<Version> preparation = _ -> true;
 
     // The first rounds whose reports count.
     private long versionsRound;

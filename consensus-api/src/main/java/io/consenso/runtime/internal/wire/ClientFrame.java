@@ -45,7 +45,7 @@ public record ClientFrame(ClientRequest request, Bytes query) {
      */
     @SuppressWarnings("RedundantSetterCall") // each call initializes classes
     public static void loadClasses() {
-        var unused = ClientRequest.newBuilder()
+        var _ = ClientRequest.newBuilder()
                 .setFeed(FeedRequest.newBuilder())
                 .setChange(ChangeRequest.newBuilder())
                 .setQuery(

@@ -102,7 +102,7 @@ public final class EntryCodec {
                     ? Headers.parse(entry.payload(), EntryHeader.parser()).header()
                     : EntryHeader.getDefaultInstance();
             return header.hasVersion() && header.getTimeMillis() > 0 && !header.hasIdentity();
-        } catch (MalformedFrameException e) {
+        } catch (MalformedFrameException _) {
             // The apply lane reports it.
             return false;
         }

@@ -229,7 +229,7 @@ class EventStoreTest {
         store.published(1);
         time.nanos = Duration.ofHours(1).toNanos();
 
-        Thread ending = new Thread(time.timers.get(0));
+        Thread ending = new Thread(time.timers.getFirst());
         synchronized (store) {
             ending.start();
             while (ending.isAlive() && ending.getState() != Thread.State.BLOCKED) {
@@ -264,7 +264,7 @@ class EventStoreTest {
                     .hasSize(1);
             overflow.get().close();
             files.add(newFile(bytes));
-            return files.get(0);
+            return files.getFirst();
         }));
 
         overflow.get().append(mebibyte(1));
@@ -297,7 +297,10 @@ class EventStoreTest {
         assertThat(overflow.keptFrom()).isEqualTo(Place.after(30));
         assertThat(overflow.read(Place.after(29), 1)).isEmpty();
         for (int index = 31; index <= 50; index++) {
-            assertThat(overflow.read(Place.after(index - 1), 1).get(0).events().get((1 << 20) - 1))
+            assertThat(overflow.read(Place.after(index - 1), 1)
+                            .getFirst()
+                            .events()
+                            .get((1 << 20) - 1))
                     .isEqualTo((byte) index);
         }
         overflow.close();

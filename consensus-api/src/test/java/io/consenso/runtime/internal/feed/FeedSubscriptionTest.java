@@ -32,7 +32,7 @@ class FeedSubscriptionTest {
     private final List<Object> seen = new ArrayList<>();
     private final Semaphore permits = new Semaphore(1);
     private final FeedSubscription subscription = new FeedSubscription(
-            "test", new QueuedLane(), this::read, permits, EventPosition.FIRST, new Recorder(), ended -> {});
+            "test", new QueuedLane(), this::read, permits, EventPosition.FIRST, new Recorder(), _ -> {});
 
     private final class QueuedLane implements Host.Lane {
         @Override
@@ -76,7 +76,7 @@ class FeedSubscriptionTest {
     }
 
     private CompletableFuture<FeedPage> lastRead() {
-        return reads.get(reads.size() - 1);
+        return reads.getLast();
     }
 
     private static EventPosition after(Optional<GroupIdentity> history, long index) {

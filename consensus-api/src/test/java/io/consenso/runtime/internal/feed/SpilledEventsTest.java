@@ -52,7 +52,7 @@ class SpilledEventsTest {
     private EventStore open(ReplicaOptions options, long guaranteedBytes) {
         var retention = new RetentionBytes(
                 guaranteedBytes, () -> freeBytes, budget.disk().open());
-        return new EventStore("test", options, retention, budget, Host.system(), lane, () -> false, bytes -> newFile());
+        return new EventStore("test", options, retention, budget, Host.system(), lane, () -> false, _ -> newFile());
     }
 
     private void reopen(ReplicaOptions.Builder options, long guaranteedBytes) {
@@ -66,7 +66,7 @@ class SpilledEventsTest {
             throw new IOException("no space");
         }
         files.add(OverflowFiles.open(Files.createTempFile(directory, "events", null)));
-        return files.get(files.size() - 1);
+        return files.getLast();
     }
 
     @AfterEach
@@ -93,8 +93,8 @@ class SpilledEventsTest {
             EventStore.Found found = store.find(next, 1);
             var reader = new EventReader(
                     found.older() == null
-                            ? found.segments().get(0)
-                            : found.older().read(next, 1).get(0).events());
+                            ? found.segments().getFirst()
+                            : found.older().read(next, 1).getFirst().events());
             while (reader.hasNext()) {
                 reader.next();
                 assertThat(reader.index()).isEqualTo(next.index() + next.ordinal());
@@ -287,7 +287,7 @@ class SpilledEventsTest {
     @Test
     void damageIsNotServed() throws IOException {
         emit(20);
-        files.get(0).write(ByteBuffer.wrap(new byte[] {1}), 100);
+        files.getFirst().write(ByteBuffer.wrap(new byte[] {1}), 100);
 
         assertThatThrownBy(this::readAll).isInstanceOf(IOError.class);
     }

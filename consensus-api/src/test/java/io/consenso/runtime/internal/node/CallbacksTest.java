@@ -44,7 +44,7 @@ final class CallbacksTest {
         CountDownLatch blocked = new CountDownLatch(7);
         for (int i = 0; i < 7; i++) {
             CompletableFuture<String> future = new CompletableFuture<>();
-            var unused = future.whenComplete((value, thrown) -> {
+            var _ = future.whenComplete((_, _) -> {
                 blocked.countDown();
                 await(release);
             });
@@ -62,10 +62,10 @@ final class CallbacksTest {
 
     @Test
     void aThreadThatWaitsForAFuturePassesLanesThatAllBlock() {
-        IntStream.range(0, 300).forEach(i -> callbacks.complete(() -> await(release)));
+        IntStream.range(0, 300).forEach(_ -> callbacks.complete(() -> await(release)));
         // This callback goes unnoticed, so it blocks a spare lane.
         CompletableFuture<String> combined = new RequestFuture<>();
-        var unused = CompletableFuture.allOf(combined).whenComplete((value, thrown) -> await(release));
+        var _ = CompletableFuture.allOf(combined).whenComplete((_, _) -> await(release));
         callbacks.fail(combined, new IllegalStateException("expected by the test"));
         CompletableFuture<String> request = new RequestFuture<>();
         CompletableFuture<Integer> typed = MappedFuture.of(request, String::length);
@@ -98,7 +98,7 @@ final class CallbacksTest {
     @Test
     void actionsRunOnTheCallingThreadOnlyAfterClose() {
         CompletableFuture<String> future = new CompletableFuture<>();
-        CompletableFuture<Thread> ranOn = future.handle((value, thrown) -> Thread.currentThread());
+        CompletableFuture<Thread> ranOn = future.handle((_, _) -> Thread.currentThread());
         callbacks.fail(future, new IllegalStateException("expected by the test"));
         callbacks.close();
         assertThat(ranOn.join()).isNotSameAs(Thread.currentThread());
@@ -141,7 +141,7 @@ final class CallbacksTest {
     private static void await(CountDownLatch latch) {
         try {
             assertThat(latch.await(5, TimeUnit.MINUTES)).isTrue();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -114,7 +114,7 @@ final class FrameLimitTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -139,7 +139,7 @@ final class FrameLimitTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

@@ -26,7 +26,7 @@ class LeaseClockTest {
         for (int i = 0; i < 5; i++) {
             assertThat(lead(50, true)).isFalse();
         }
-        assertThat(IntStream.range(0, 2).anyMatch(i -> lead(50, true))).isTrue();
+        assertThat(IntStream.range(0, 2).anyMatch(_ -> lead(50, true))).isTrue();
     }
 
     @Test
@@ -47,7 +47,7 @@ class LeaseClockTest {
         for (int i = 0; i < 6; i++) {
             assertThat(lead(50, true)).isFalse();
         }
-        assertThat(IntStream.range(0, 3).anyMatch(i -> lead(50, true))).isTrue();
+        assertThat(IntStream.range(0, 3).anyMatch(_ -> lead(50, true))).isTrue();
     }
 
     private void setLease(long millis) {

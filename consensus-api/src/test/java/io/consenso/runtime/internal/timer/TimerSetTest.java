@@ -37,7 +37,7 @@ class TimerSetTest {
         while (listed.size() < COUNT) {
             set(names.get(COUNT - listed.size()));
             comparisons = 0;
-            List<String> page = page("", listed.get(listed.size() - 1));
+            List<String> page = page("", listed.getLast());
             assertThat(comparisons).isBetween(1L, 2L * DEPTH_MAX);
             assertThat(page).hasSize(PAGE);
             listed.addAll(page);

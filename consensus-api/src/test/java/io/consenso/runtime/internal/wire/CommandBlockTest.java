@@ -17,7 +17,7 @@ class CommandBlockTest {
     void refusedCommandsAreEmptyAndKeepTheirNumbersInAnEntry() throws MalformedFrameException {
         Bytes entry = EntryCodec.encode(new Work(1, 2, List.of(block.refusing(List.of(0, 2))), Bytes.EMPTY));
 
-        CommandBlock logged = EntryCodec.decode(entry).blocks().get(0);
+        CommandBlock logged = EntryCodec.decode(entry).blocks().getFirst();
 
         assertThat(logged.commands()).isEqualTo(encode("", "b", "", "d"));
         assertThat(Stream.of(10, 11, 12, 13).filter(logged::isRejected)).containsExactly(10, 12);

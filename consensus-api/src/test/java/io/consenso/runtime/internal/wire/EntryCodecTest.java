@@ -41,7 +41,7 @@ final class EntryCodecTest {
                         SEAL,
                         null,
                         List.of()));
-        assertThat(commands(batch.blocks().get(0)))
+        assertThat(commands(batch.blocks().getFirst()))
                 .isEqualTo(one.stream().map(Bytes::of).toList());
         assertThat(commands(batch.blocks().get(2)))
                 .isEqualTo(other.stream().map(Bytes::of).toList());

@@ -93,7 +93,7 @@ record ClusterView(
                 .nodes()
                 .forEach((id, reported) -> nodes.computeIfPresent(
                         id,
-                        (same, node) -> node.toBuilder()
+                        (_, node) -> node.toBuilder()
                                 .setZone(reported.state().getZone())
                                 .setJoined(true)
                                 .build()));

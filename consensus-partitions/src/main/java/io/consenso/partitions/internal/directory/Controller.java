@@ -281,7 +281,7 @@ public final class Controller {
         assignments.keySet().retainAll(now.keySet());
         now.forEach((node, assignment) -> assignments.compute(
                 node,
-                (same, before) -> before != null && before.assignment().equals(assignment)
+                (_, before) -> before != null && before.assignment().equals(assignment)
                         ? before
                         : new Versioned(++lastVersion, assignment)));
     }
@@ -337,7 +337,7 @@ public final class Controller {
     private void propose(TableChange.Builder change) {
         CompletableFuture<Bytes> reply = replica.propose(machine.admit(change.build()));
         isProposing = true;
-        var unused = reply.whenComplete((applied, failure) -> lane.defer(() -> {
+        var _ = reply.whenComplete((applied, _) -> lane.defer(() -> {
             isProposing = false;
             decidedOn = null;
             isCurrent = DirectoryMachine.APPLIED.equals(applied);

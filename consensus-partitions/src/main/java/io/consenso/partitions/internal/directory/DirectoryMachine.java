@@ -49,7 +49,7 @@ public final class DirectoryMachine implements StateMachine {
         TableChange change;
         try {
             change = TableChange.parseFrom(command.payload().asByteBuffer());
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             throw new ConsensusException.Rejected(
                     "this group is the directory of partitions, and takes no other commands");
         }

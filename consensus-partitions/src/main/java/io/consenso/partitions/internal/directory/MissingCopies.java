@@ -68,7 +68,7 @@ final class MissingCopies {
         newDisks = new HashSet<>(reportIndex.nodesWhere(state -> !state.getFilled()));
         reportIndex.nodes().forEach((node, reported) -> {
             for (int partition : reported.state().getLostList()) {
-                losses.computeIfAbsent(partition, first -> new HashSet<>()).add(node);
+                losses.computeIfAbsent(partition, _ -> new HashSet<>()).add(node);
             }
         });
         arrived = view.nodes().values().stream()
@@ -135,7 +135,7 @@ final class MissingCopies {
                         newDisks.stream().filter(node -> mayReplace(node, gone)).forEach(nodes::add));
         if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
-            plan.filter(any -> row.getWantedList().stream().allMatch(reportIndex::answers))
+            plan.filter(_ -> row.getWantedList().stream().allMatch(reportIndex::answers))
                     .map(known -> Table.without(known.target(row.getPartition()), row.getHoldersList()))
                     .ifPresent(nodes::addAll);
         }

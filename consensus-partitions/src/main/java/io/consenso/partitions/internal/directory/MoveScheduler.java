@@ -88,7 +88,7 @@ final class MoveScheduler {
                 reports.leader(row)
                         .filter(from -> Table.without(target, row.getHoldersList()).stream()
                                 .anyMatch(to -> busy.contains(from) || busy.contains(to)))
-                        .ifPresent(any -> holders.addAll(row.getHoldersList()));
+                        .ifPresent(_ -> holders.addAll(row.getHoldersList()));
             }
         }
         return holders;
@@ -165,7 +165,7 @@ final class MoveScheduler {
         }
         return reportIndex
                 .leader(row)
-                .filter(leader -> view.isConfirmed(row) && !row.getRestoring())
+                .filter(_ -> view.isConfirmed(row) && !row.getRestoring())
                 .flatMap(leader -> target.flatMap(known -> nextList(row, known, leader)))
                 .map(wanted -> withWanted(row, wanted))
                 .orElse(row);
@@ -230,7 +230,7 @@ final class MoveScheduler {
                         .toList())
                 .flatMap(more -> more.size() > target.size() ? withoutOne(more, surplus) : Stream.of(more))
                 .min(spread);
-        next.map(wanted -> wanted.get(wanted.size() - 1)).ifPresent(joining -> {
+        next.map(wanted -> wanted.getLast()).ifPresent(joining -> {
             count(row, leader, joining);
             capacities.reserve(row, joining);
         });

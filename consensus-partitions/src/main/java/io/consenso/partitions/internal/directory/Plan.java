@@ -58,7 +58,7 @@ record Plan(
         List<List<String>> current =
                 rows.stream().map(row -> origin(view, row, capacities)).toList();
         List<String> directory =
-                new Planner(zones, capacities::forDirectory, any -> 0).directory(current.get(0), copies);
+                new Planner(zones, capacities::forDirectory, _ -> 0).directory(current.getFirst(), copies);
         List<List<String>> targets = planner.copies(current.subList(1, current.size()), copies);
         Basis basis = new Basis(usable(view, zones).keySet(), view.unavailable(), planner.isLimited());
         return new Plan(zones, basis, Set.of(), directory, targets, List.of());

@@ -29,7 +29,7 @@ final class ReportIndex {
         nodes.forEach((node, reported) -> {
             for (Holding copy : reported.holdings().getPartitionsList()) {
                 partitions
-                        .computeIfAbsent(copy.getPartition(), first -> new TreeMap<>())
+                        .computeIfAbsent(copy.getPartition(), _ -> new TreeMap<>())
                         .put(node, copy);
                 sizes.merge(copy.getPartition(), copy.getSizeBytes(), Math::max);
             }

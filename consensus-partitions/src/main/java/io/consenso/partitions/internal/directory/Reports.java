@@ -54,7 +54,7 @@ final class Reports {
         if (sessions.size() >= NODES_MAX && !sessions.containsKey(node)) {
             sessions.values().removeIf(old -> !isFresh(old, nowNanos));
         }
-        Session session = sessions.computeIfAbsent(node, first -> new Session());
+        Session session = sessions.computeIfAbsent(node, _ -> new Session());
         boolean isInOrder = session.ticket != 0 && report.getTicket() == session.ticket;
         NodeReport before = session.reported;
         Holdings holdings = report.hasHoldings()

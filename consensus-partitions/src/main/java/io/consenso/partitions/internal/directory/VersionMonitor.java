@@ -87,7 +87,7 @@ final class VersionMonitor {
         SetVersion.Builder next = SetVersion.newBuilder()
                 .setLogged(Versions.encode(logged))
                 .setNewestBuild(Versions.encode(newest))
-                .setObstacle(unknown.or(() -> olderThan(newest, any -> true))
+                .setObstacle(unknown.or(() -> olderThan(newest, _ -> true))
                         .or(() -> unproven)
                         .orElse(""));
         if (unknown.isEmpty()) {

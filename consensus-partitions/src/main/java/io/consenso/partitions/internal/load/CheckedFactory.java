@@ -70,7 +70,7 @@ public final class CheckedFactory {
 
     /** Refuses an object that a replica has had, because the next one would apply its log on top of that state. */
     public ReplicatedState machine(int partition) throws IOException {
-        return call(partition, same -> requireNew(machines.create(partition)));
+        return call(partition, _ -> requireNew(machines.create(partition)));
     }
 
     private ReplicatedState requireNew(ReplicatedState machine) {

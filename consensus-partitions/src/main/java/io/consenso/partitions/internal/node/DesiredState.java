@@ -196,7 +196,7 @@ final class DesiredState {
     private static Confirmation moreComplete(Confirmation stored, Confirmation received) {
         List<Identity> known = stored.getKnownList();
         return known.containsAll(received.getKnownList())
-                        && known.get(known.size() - 1).equals(received.getKnown(received.getKnownCount() - 1))
+                        && known.getLast().equals(received.getKnown(received.getKnownCount() - 1))
                 ? stored
                 : received;
     }

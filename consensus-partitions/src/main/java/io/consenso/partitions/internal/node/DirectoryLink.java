@@ -192,7 +192,7 @@ final class DirectoryLink {
     private void updateController() {
         // A replaced directory gets no controller. Its other nodes then miss their replies, send a hello to all wanted
         // nodes, and so hear of the restore.
-        Optional<HeldReplica> held = replicas.find(Names.DIRECTORY).filter(any -> !agent.isReplaced());
+        Optional<HeldReplica> held = replicas.find(Names.DIRECTORY).filter(_ -> !agent.isReplaced());
         Optional<Status> status = held.map(own -> own.replica().status())
                 .filter(now -> now.role() == Role.LEADER && now.fault().isEmpty());
         if (leading.isPresent()
@@ -240,7 +240,7 @@ final class DirectoryLink {
     }
 
     private Optional<PeerId> knownLeader() {
-        return leading.map(own -> self)
+        return leading.map(_ -> self)
                 .or(() -> replicas.find(Names.DIRECTORY)
                         .flatMap(held -> held.replica().status().leader()))
                 .or(() -> leader);

@@ -196,7 +196,7 @@ final class HistoryGuard {
     }
 
     private void dropEarlierHistories() {
-        conflicts.replaceAll((node, conflict) -> withLaterHistories(conflict));
+        conflicts.replaceAll((_, conflict) -> withLaterHistories(conflict));
         conflicts.values().removeIf(conflict -> conflict.getHistoriesCount() == 0);
     }
 
@@ -235,7 +235,7 @@ final class HistoryGuard {
     Set<String> helloTargets(long nowNanos) {
         Set<String> nodes = new TreeSet<>(conflicts.keySet());
         nodes.addAll(inOtherDirectories(nowNanos));
-        unheard().filter(any -> !store.confirmed().isEmpty()).forEach(nodes::add);
+        unheard().filter(_ -> !store.confirmed().isEmpty()).forEach(nodes::add);
         stopped.stream()
                 .flatMap(partition -> replicas.find(partition).stream())
                 .forEach(held -> nodes.addAll(

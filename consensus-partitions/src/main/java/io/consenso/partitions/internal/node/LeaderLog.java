@@ -65,7 +65,7 @@ final class LeaderLog {
     private String describe() {
         Map<String, List<String>> led = new TreeMap<>();
         leaders.forEach((partition, leader) -> led.computeIfAbsent(
-                        leader.map(PeerId::value).orElse("no leader"), first -> new ArrayList<>())
+                        leader.map(PeerId::value).orElse("no leader"), _ -> new ArrayList<>())
                 .add(partition == Names.DIRECTORY ? "directory" : partition.toString()));
         return led.entrySet().stream()
                 .map(each -> each.getKey() + " for " + shorten(each.getValue()))

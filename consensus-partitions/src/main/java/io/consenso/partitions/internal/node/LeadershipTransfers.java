@@ -83,7 +83,7 @@ final class LeadershipTransfers {
         if (open < OPEN_MAX) {
             CompletableFuture<PeerId> result = replica.admin().transferLeadership(PeerId.of(duty.getLeader()));
             attempts.put(duty.getPartition(), new Attempt(nowNanos, result));
-            var unused = result.whenComplete((leader, failure) -> onEnd.run());
+            var _ = result.whenComplete((_, _) -> onEnd.run());
         } else {
             waiting.add(duty.getPartition());
         }

@@ -36,7 +36,7 @@ final class NamedConsumers {
             }
         }
         for (int partition : partitions) {
-            handlers.computeIfAbsent(partition, first -> new ConcurrentSkipListMap<>())
+            handlers.computeIfAbsent(partition, _ -> new ConcurrentSkipListMap<>())
                     .put(name, handler);
         }
     }

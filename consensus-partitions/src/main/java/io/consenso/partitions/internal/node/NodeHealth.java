@@ -42,7 +42,7 @@ record NodeHealth(
         return Stream.of(
                         factory.problem().or(agent::problem).map(problem -> Advice.fault(self + ": " + problem)),
                         link.historyAdvice().map(Advice::fault),
-                        link.advice().filter(any -> !agent.isReplaced()),
+                        link.advice().filter(_ -> !agent.isReplaced()),
                         ofBackup().map(Advice::expected),
                         mayNotFound().map(Advice::fault))
                 .flatMap(Optional::stream)
@@ -91,7 +91,7 @@ record NodeHealth(
             if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty) || awaitsSuccessor(duty, held)) {
                 health.problem()
                         .or(() -> Optional.of("a wanted node may have a later history")
-                                .filter(any -> held.isSuspended()))
+                                .filter(_ -> held.isSuspended()))
                         .or(() -> held.serves() ? Optional.empty() : Optional.of("the directory has not confirmed it"))
                         .ifPresent(problem -> problems.put(partition, problem));
             }

@@ -124,7 +124,7 @@ public final class PartitionNode {
             throw t;
         }
         // The copies wait for this, and the first tick may come before the list.
-        var unused = started.reader
+        var _ = started.reader
                 .readNow()
                 .thenRun(() -> started.channel.lane().defer(() -> Lanes.runLogged(started.link::compareHistories)));
         started.reader.start();

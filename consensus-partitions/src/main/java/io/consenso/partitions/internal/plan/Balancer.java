@@ -132,7 +132,7 @@ final class Balancer {
         for (int missing = copies - places.get(item).size(); missing > 0; missing--) {
             emptiest(item, -1, node -> fitsEasily(item, node))
                     .or(() -> emptiest(item, -1, node -> capacities.get(node).fits(sizes.applyAsLong(item))))
-                    .or(() -> emptiest(item, -1, node -> true))
+                    .or(() -> emptiest(item, -1, _ -> true))
                     .ifPresent(node -> put(item, node));
         }
     }

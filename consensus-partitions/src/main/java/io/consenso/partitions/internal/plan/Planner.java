@@ -39,7 +39,7 @@ public final class Planner {
 
     /** Creates a planner for nodes that can take any copy. */
     public Planner(Map<String, String> zones) {
-        this(zones, node -> Capacity.UNLIMITED, partition -> 0);
+        this(zones, _ -> Capacity.UNLIMITED, _ -> 0);
     }
 
     /**
@@ -99,7 +99,7 @@ public final class Planner {
     /** Returns the sorted nodes that should hold each partition, given those that hold it now. */
     public List<List<String>> copies(List<List<String>> current, int copies) {
         int perZoneMax = perZoneMax(copies);
-        return balance(current, copies, (item, node, places, leaving) -> {
+        return balance(current, copies, (_, node, places, leaving) -> {
             int inZone = 0;
             for (int other : places) {
                 inZone += other != leaving && zoneOf[other] == zoneOf[node] ? 1 : 0;
@@ -111,14 +111,13 @@ public final class Planner {
     /** Returns the nodes that should hold the directory: three, or five in a large set if no zone gets a majority. */
     public List<String> directory(List<String> current, int copies) {
         boolean isLarge = (nodes.size() >= NODES_FOR_LARGE_DIRECTORY || copies >= 5) && perZoneMax(5) <= 2;
-        return copies(List.of(current), isLarge ? 5 : Math.min(3, nodes.size())).get(0);
+        return copies(List.of(current), isLarge ? 5 : Math.min(3, nodes.size())).getFirst();
     }
 
     /** Returns the node that should lead each partition, as a list that is empty if it has no candidate. */
     public List<List<String>> leaders(List<List<String>> current, List<List<String>> candidates) {
         List<List<Integer>> allowed = numbered(candidates);
-        return balance(
-                current, 1, (item, node, places, leaving) -> allowed.get(item).contains(node));
+        return balance(current, 1, (item, node, _, _) -> allowed.get(item).contains(node));
     }
 
     /** Returns the smallest limit on the copies in one zone with which all copies have a place. */

@@ -14,8 +14,8 @@ final class Futures {
 
     /** Completes the target like the source, and cancels the source if the target ends first. */
     static <T> void pass(CompletableFuture<T> source, CompletableFuture<T> target) {
-        RequestFuture.whenDone(target, (value, failure) -> RequestFuture.abandon(source));
-        var unused = source.whenComplete((value, failure) -> complete(target, value, failure));
+        RequestFuture.whenDone(target, (_, _) -> RequestFuture.abandon(source));
+        var _ = source.whenComplete((value, failure) -> complete(target, value, failure));
     }
 
     static <T> void complete(CompletableFuture<T> target, @Nullable T value, @Nullable Throwable failure) {
@@ -30,9 +30,9 @@ final class Futures {
     static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {
         CompletableFuture<List<T>> all = new RequestFuture<>();
         AtomicInteger missing = new AtomicInteger(parts.size());
-        RequestFuture.whenDone(all, (value, failure) -> parts.forEach(RequestFuture::abandon));
+        RequestFuture.whenDone(all, (_, _) -> parts.forEach(RequestFuture::abandon));
         for (CompletableFuture<T> part : parts) {
-            var unused = part.whenComplete((value, failure) -> {
+            var _ = part.whenComplete((_, failure) -> {
                 if (failure != null) {
                     all.completeExceptionally(failure);
                 } else if (missing.decrementAndGet() == 0) {

@@ -93,7 +93,7 @@ final class Locator {
 
     /** Returns a node that has answered lately, or for a repetition another one each time. */
     Optional<PeerId> contact(boolean isRepetition) {
-        return lastHeard.filter(peer -> !isRepetition).or(() -> next(nodes()));
+        return lastHeard.filter(_ -> !isRepetition).or(() -> next(nodes()));
     }
 
     private <T> Optional<T> next(List<T> all) {
@@ -137,7 +137,7 @@ final class Locator {
         private final AtomicBoolean isResting = new AtomicBoolean(true);
         private final Set<PeerId> asked = new HashSet<>();
         private volatile List<PeerId> holders = List.of();
-        private volatile Consumer<PeerId> left = peer -> {};
+        private volatile Consumer<PeerId> left = _ -> {};
         private volatile long askedAtNanos;
         private boolean hasAskedDirectory;
 

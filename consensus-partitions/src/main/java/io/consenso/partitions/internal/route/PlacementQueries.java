@@ -77,7 +77,7 @@ final class PlacementQueries {
         long id = lastId.incrementAndGet();
         long beganNanos = host.nanoTime();
         open.put(id, call);
-        RequestFuture.whenDone(call.future, (picture, failure) -> open.remove(id));
+        RequestFuture.whenDone(call.future, (_, _) -> open.remove(id));
         if (isClosed) {
             close();
         }

@@ -67,7 +67,7 @@ record RoutedCalls(Router router, IntUnaryOperator choice) implements GroupCalls
         Objects.requireNonNull(from);
         return subscriber -> {
             Objects.requireNonNull(subscriber);
-            var unused = router.layout()
+            var _ = router.layout()
                     .call(0, FOREVER, count -> CompletableFuture.completedFuture(client(count)))
                     .whenComplete((client, failure) -> {
                         if (failure == null) {

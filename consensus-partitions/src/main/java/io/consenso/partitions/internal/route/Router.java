@@ -162,7 +162,7 @@ public final class Router implements Channel.Handler {
                 .eraseDeleted()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new ConsensusException.OutcomeUnknown(
                         channel.names().group(partition, count) + ": " + ForeignText.reason(failure))))
-                .thenCompose(index -> eraseFrom(partition + 1, count));
+                .thenCompose(_ -> eraseFrom(partition + 1, count));
     }
 
     public CompletableFuture<Picture> placement() {
@@ -224,11 +224,11 @@ public final class Router implements Channel.Handler {
         CompletableFuture<Bytes> answer = new RequestFuture<>();
         long beganNanos = host.nanoTime();
         CompletableFuture<Bytes> local = near.get().query(query, mode);
-        RequestFuture.whenDone(answer, (value, failure) -> RequestFuture.abandon(local));
-        var unused = local.whenComplete((value, failure) -> {
+        RequestFuture.whenDone(answer, (_, _) -> RequestFuture.abandon(local));
+        var _ = local.whenComplete((value, failure) -> {
             if (failure instanceof ConsensusException.Halted) {
                 // The replica has left meanwhile.
-                IntFunction<CompletableFuture<Bytes>> retry = count -> WaitedTime.deduct(
+                IntFunction<CompletableFuture<Bytes>> retry = _ -> WaitedTime.deduct(
                         host.nanoTime() - beganNanos, () -> client(partition).query(query, mode));
                 Futures.pass(layout.call(0, timeout(), retry), answer);
             } else {
@@ -249,7 +249,7 @@ public final class Router implements Channel.Handler {
         if (isClosed) {
             throw closed();
         }
-        return clients.computeIfAbsent(partition, first -> {
+        return clients.computeIfAbsent(partition, _ -> {
             String group = channel.names().group(partition, layout.count());
             Client client = Client.open(
                     new HolderTransport(channel, group, locator.search(partition), own, replies, budget),
@@ -297,7 +297,7 @@ public final class Router implements Channel.Handler {
         placements.close();
         Queue<Client> open = new ConcurrentLinkedQueue<>(new TreeMap<>(clients).values());
         CompletableFuture<?>[] closing = IntStream.range(0, Math.min(open.size(), CLOSING_LANES_MAX))
-                .mapToObj(lane -> closeOnNewLane(open))
+                .mapToObj(_ -> closeOnNewLane(open))
                 .toArray(CompletableFuture<?>[]::new);
         host.awaitUninterruptibly(CompletableFuture.allOf(closing), CLOSE_NANOS_MAX);
         replies.close();

@@ -33,7 +33,7 @@ class PlannerTest {
     private static Map<String, Integer> loads(Map<String, String> nodes, List<List<String>> plan) {
         Map<String, Integer> loads = new TreeMap<>();
         nodes.keySet().forEach(node -> loads.put(node, 0));
-        plan.forEach(holders -> holders.forEach(node -> loads.computeIfPresent(node, (same, load) -> load + 1)));
+        plan.forEach(holders -> holders.forEach(node -> loads.computeIfPresent(node, (_, load) -> load + 1)));
         return loads;
     }
 
@@ -41,7 +41,7 @@ class PlannerTest {
         Map<String, IntSummaryStatistics> zones = new TreeMap<>();
         loads(nodes, plan)
                 .forEach((node, load) -> zones.computeIfAbsent(
-                                nodes.getOrDefault(node, ""), first -> new IntSummaryStatistics())
+                                nodes.getOrDefault(node, ""), _ -> new IntSummaryStatistics())
                         .accept(load));
         assertThat(zones.values()).as("%s", nodes).allMatch(loads -> loads.getMax() - loads.getMin() <= 1);
     }
@@ -65,7 +65,7 @@ class PlannerTest {
         assertThat(planner.leaders(leaders, after)).isEqualTo(leaders);
         assertThat(IntStream.range(0, after.size()))
                 .allMatch(partition ->
-                        after.get(partition).contains(leaders.get(partition).get(0)));
+                        after.get(partition).contains(leaders.get(partition).getFirst()));
         return after;
     }
 

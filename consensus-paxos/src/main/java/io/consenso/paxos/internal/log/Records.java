@@ -61,8 +61,8 @@ public final class Records {
             try {
                 List<Entry> there = stored.entries(slot, to + 1, INSPECTED_BYTES);
                 there.forEach(this::noteKind);
-                slot = there.isEmpty() ? to + 1 : there.get(there.size() - 1).index() + 1;
-            } catch (UncheckedIOException e) {
+                slot = there.isEmpty() ? to + 1 : there.getLast().index() + 1;
+            } catch (UncheckedIOException _) {
                 // There may be more damage that the storage has not noticed.
                 to = last;
                 long end = Math.min(to, slot + INSPECTED_SLOTS - 1);
@@ -76,7 +76,7 @@ public final class Records {
     private void inspectOne(long slot) {
         try {
             stored.entries(slot, slot + 1, 1).forEach(this::noteKind);
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             unreadable.add(slot);
         }
     }
@@ -191,7 +191,7 @@ public final class Records {
         for (Entry entry : merged.values()) {
             bytes += entry.size();
             boolean isBehindStore =
-                    mayHaveMore && entry.index() > there.get(there.size() - 1).index();
+                    mayHaveMore && entry.index() > there.getLast().index();
             if (!taken.isEmpty() && (bytes > bytesMax || (isBehindStore && hasStoredBetween(there, entry)))) {
                 break;
             }
@@ -224,11 +224,11 @@ public final class Records {
     }
 
     private boolean hasMore(List<Entry> piece, long end) {
-        return !stored.entries(piece.get(piece.size() - 1).index() + 1, end, 1).isEmpty();
+        return !stored.entries(piece.getLast().index() + 1, end, 1).isEmpty();
     }
 
     private boolean hasStoredBetween(List<Entry> there, Entry next) {
-        long from = there.get(there.size() - 1).index() + 1;
+        long from = there.getLast().index() + 1;
         return from < next.index()
                 && from <= stored.lastIndex()
                 && !stored(from, next.index(), 1).isEmpty();

@@ -141,7 +141,7 @@ public final class Promises {
         if (promise.ballot() != ballot || complete.contains(from)) {
             return false;
         }
-        Pieces so = pieces.computeIfAbsent(from, peer -> new Pieces());
+        Pieces so = pieces.computeIfAbsent(from, _ -> new Pieces());
         so.ranges.merge(promise.first(), promise.last(), Math::max);
         so.chosen = Math.max(so.chosen, promise.chosen());
         for (Entry record : promise.records()) {
@@ -171,7 +171,7 @@ public final class Promises {
         for (Entry record : records) {
             last = Math.max(last, record.index());
             if (record.kind() == Entry.Kind.OMITTED) {
-                omitted.computeIfAbsent(from, witness -> new HashMap<>()).put(record.index(), record.epoch());
+                omitted.computeIfAbsent(from, _ -> new HashMap<>()).put(record.index(), record.epoch());
             } else {
                 evidence.merge(record.index(), record, Promises::higher);
             }

@@ -78,7 +78,7 @@ public final class EntryLists {
      */
     static List<Entry> readOfOneBallot(long ballot, EntryList list, Bytes payloads) {
         HeaderReader.require(list.getBallotCount() == 0, "an entry has a ballot of its own");
-        return read(list, position -> ballot, payloads);
+        return read(list, _ -> ballot, payloads);
     }
 
     /**

@@ -30,9 +30,9 @@ final class FrequentFrames {
     static @Nullable Frame encode(Message message) {
         return switch (message) {
             case Message.Accept m ->
-                m.entries().size() == 1 ? encodeAccept(m, m.entries().get(0)) : null;
+                m.entries().size() == 1 ? encodeAccept(m, m.entries().getFirst()) : null;
             case Message.Accepted m ->
-                m.slots().size() == 1 ? encodeAccepted(m, m.slots().get(0)) : null;
+                m.slots().size() == 1 ? encodeAccepted(m, m.slots().getFirst()) : null;
             case Message.Chosen m -> numbers(m.ballot(), Header.CHOSEN_FIELD_NUMBER, m.watermark(), 0, 0);
             case Message.Heartbeat m -> numbers(m.ballot(), Header.HEARTBEAT_FIELD_NUMBER, m.watermark(), m.round(), 0);
             case Message.HeartbeatReply m ->

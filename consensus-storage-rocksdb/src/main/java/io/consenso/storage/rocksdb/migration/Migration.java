@@ -78,7 +78,7 @@ public final class Migration {
                 "storage {} has format 1; copying it to {}. The old data stays until the copy is complete",
                 directory,
                 copy.getFileName());
-        try (Closeable lock = lockOldDatabase()) {
+        try (Closeable _ = lockOldDatabase()) {
             copyOrDiscard(incarnation, target);
             DurableFiles.rename(copy.resolve("STORAGE"), directory.resolve("STORAGE"));
         }

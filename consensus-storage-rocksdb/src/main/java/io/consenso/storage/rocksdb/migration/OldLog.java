@@ -97,7 +97,7 @@ final class OldLog implements Closeable {
                         Math.toIntExact(number),
                         StandardCharsets.UTF_8.decode(name).toString())));
         // Groups are numbered from 1, and none is ever removed.
-        int highest = Math.max(database.highestGroup(), groups.isEmpty() ? 0 : groups.get(groups.size() - 1).number);
+        int highest = Math.max(database.highestGroup(), groups.isEmpty() ? 0 : groups.getLast().number);
         if (highest != groups.size()) {
             throw MigrationException.damaged(
                     "its log has " + highest + " groups, but the names of only " + groups.size());

@@ -136,7 +136,7 @@ final class CommandTables implements Tables, Indexes.Rows {
         try {
             V value = indexes.decode(table, key, stored).orElseThrow();
             return !Arrays.equals(indexes.encode(table, key, value), stored);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // A put must still be able to replace a row that cannot be converted.
             return false;
         }
@@ -322,7 +322,7 @@ final class CommandTables implements Tables, Indexes.Rows {
                         digestRow(change.family(), change.entry().key, null);
                     }
                 } else if (!change.family().equals(index.family())) {
-                    early.computeIfAbsent(change.family(), family -> new ArrayList<>())
+                    early.computeIfAbsent(change.family(), _ -> new ArrayList<>())
                             .add(change.entry().key);
                 }
             }

@@ -129,7 +129,7 @@ final class DerivedRows {
     private static <K> boolean keepsBytes(Table<K, ?> table, byte[] key) {
         try {
             return Arrays.equals(table.encodeKey(table.decodeKey(key)), key);
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             // A codec for keys that are never scanned may have a stub, which can also throw an Error.
             return false;
         }

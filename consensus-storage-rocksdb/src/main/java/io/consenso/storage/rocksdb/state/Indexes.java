@@ -59,7 +59,7 @@ final class Indexes {
         incomplete = new IndexMarks(batch).keepOnly(all);
         stale = new StaleEntries(batch, all);
         for (TableIndex<?, ?, ?> index : all) {
-            byTable.computeIfAbsent(index.table().name(), table -> new ArrayList<>())
+            byTable.computeIfAbsent(index.table().name(), _ -> new ArrayList<>())
                     .add(index);
             // Otherwise a command would wait for the new column family.
             database.write(index.family(), List.of());
@@ -188,7 +188,7 @@ final class Indexes {
 
     /** Returns the rows of a range of a table or of an index. */
     <K, V> Stream<Map.Entry<K, V>> scan(Rows stored, Range<K, V> range) {
-        return scan(stored, range, key -> true);
+        return scan(stored, range, _ -> true);
     }
 
     /** Returns those rows of a range whose keys in the table pass a filter. */

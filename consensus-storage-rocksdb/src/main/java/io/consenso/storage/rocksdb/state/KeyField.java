@@ -28,7 +28,7 @@ final class KeyField {
         KeyName former;
         try {
             former = constant.getDeclaringClass().getField(constant.name()).getAnnotation(KeyName.class);
-        } catch (NoSuchFieldException e) {
+        } catch (NoSuchFieldException _) {
             // An obfuscator has renamed the field.
             return constant.name();
         }

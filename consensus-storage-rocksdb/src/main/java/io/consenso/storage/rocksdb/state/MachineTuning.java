@@ -40,7 +40,7 @@ final class MachineTuning implements Tuning {
     private boolean overridesMemoryBytes() {
         try {
             return overrides("memoryBytes");
-        } catch (NoClassDefFoundError e) {
+        } catch (NoClassDefFoundError _) {
             // Some other method names a class that is missing. The inherited method returns 128 MiB.
             return machine.memoryBytes() != 128 << 20;
         }
@@ -50,7 +50,7 @@ final class MachineTuning implements Tuning {
     boolean convertsWithoutSteps() {
         try {
             return overrides("versionRaised", int.class, Tables.class);
-        } catch (NoClassDefFoundError e) {
+        } catch (NoClassDefFoundError _) {
             return true;
         }
     }

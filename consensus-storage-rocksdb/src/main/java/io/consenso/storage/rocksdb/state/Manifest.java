@@ -99,7 +99,7 @@ final class Manifest {
     void requireLoggedSteps(int version) {
         List<Table<?, ?>> tables = KeyMarks.tablesOf(version, declared, plan.steps());
         // A build must keep the steps of a log that it reads, so a missing one was not deleted on purpose.
-        adopt(requireKeysAndSteps(tables, version, (to, table) -> to == version), version);
+        adopt(requireKeysAndSteps(tables, version, (to, _) -> to == version), version);
     }
 
     /** Returns the description of this build. */
@@ -192,7 +192,7 @@ final class Manifest {
     private Optional<String> harm(Difference difference, List<Table<?, ?>> tables, int version) {
         String name = difference.name();
         if (difference.condition() == Condition.EMPTY) {
-            return rows(name).findFirst().map(row -> difference.explain(version));
+            return rows(name).findFirst().map(_ -> difference.explain(version));
         }
         LOG.info("The declaration of {} has changed, so its rows are checked", name);
         if (difference.condition() == Condition.HAS_FIELDS) {
@@ -208,7 +208,7 @@ final class Manifest {
                     .filter(index -> !new IndexMarks(batch)
                             .hasEntries(index, rows(index.table().name()).limit(rowsMax)))
                     .findFirst()
-                    .map(index -> difference.explain(version));
+                    .map(_ -> difference.explain(version));
         }
         return tables.stream()
                 .filter(table -> table.name().equals(name))
@@ -248,9 +248,9 @@ final class Manifest {
                 failures(table, subject, database.sample(name, isKnown ? encoding.getSampledRows() : SAMPLE_ROWS));
         if (!failures.isEmpty() && !encoding.getHasUnreadableRows()) {
             String text = "this build cannot read the stored " + (subject == Subject.KEYS ? "keys" : "values") + " of "
-                    + name + " (" + ForeignText.quoted(failures.get(0).toString()) + ")";
+                    + name + " (" + ForeignText.quoted(failures.getFirst().toString()) + ")";
             refuse(
-                    new Difference(subject, name, Condition.DECODES, text).explain(version, failures.get(0)),
+                    new Difference(subject, name, Condition.DECODES, text).explain(version, failures.getFirst()),
                     isKnown && isCertain(subject, name));
         }
     }
@@ -308,7 +308,7 @@ final class Manifest {
 
     /** Records the steps of a migration in the log, which does not say with which codecs they have written. */
     void afterMigration(MigrationLayout layout) {
-        Steps steps = stepsOf(layout, table -> true);
+        Steps steps = stepsOf(layout, _ -> true);
         stored.putMigrations(layout.version(), steps);
         steps.getStepsList().forEach(step -> stored.removeTables(step.getTarget()));
     }

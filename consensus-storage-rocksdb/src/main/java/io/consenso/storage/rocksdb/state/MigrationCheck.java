@@ -121,7 +121,7 @@ final class MigrationCheck {
         }
         try {
             checkPart(running, part);
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             database.requireIntact();
             scan = new MigrationCursor();
         }

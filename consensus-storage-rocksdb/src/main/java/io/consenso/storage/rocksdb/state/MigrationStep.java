@@ -128,7 +128,7 @@ public final class MigrationStep {
      *     constructor of the state machine
      */
     public static MigrationStep drop(int version, Table<?, ?> table) {
-        return new MigrationStep(version, null, table.storedIn(version - 1), false, (key, value) -> List.of());
+        return new MigrationStep(version, null, table.storedIn(version - 1), false, (_, _) -> List.of());
     }
 
     /**
@@ -235,7 +235,7 @@ public final class MigrationStep {
     private String decoded(byte[] key) {
         try {
             return " (" + ForeignText.quoted(describe(key)) + ")";
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // The function may have thrown because the key cannot be decoded.
             return "";
         }

@@ -33,7 +33,7 @@ final class MigrationWarmUp {
             // This part would replace the tables.
             return;
         }
-        RunningMigration.apply(null, database, batch, part.changes(), (table, key, value) -> {});
+        RunningMigration.apply(null, database, batch, part.changes(), (_, _, _) -> {});
         RunningMigration.discard(database, batch);
         batch.setExpectsMigration(true);
         database.write(ColumnFamilies.WORK, List.of());

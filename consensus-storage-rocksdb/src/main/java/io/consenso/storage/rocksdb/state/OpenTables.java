@@ -204,7 +204,7 @@ final class OpenTables {
     }
 
     private MigrationCheck check(int to) {
-        return checks.computeIfAbsent(to, key -> new MigrationCheck(database, batch, to, steps(to)));
+        return checks.computeIfAbsent(to, _ -> new MigrationCheck(database, batch, to, steps(to)));
     }
 
     void applyPart(int to, Bytes changes, ShadowRows.Digest digest) {
@@ -279,7 +279,7 @@ final class OpenTables {
     }
 
     private List<String> familyNames() {
-        SnapshotView view = view(0, (query, ignored) -> query);
+        SnapshotView view = view(0, (query, _) -> query);
         try {
             return view.familyNames();
         } finally {

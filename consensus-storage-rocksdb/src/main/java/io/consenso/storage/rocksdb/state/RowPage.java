@@ -64,7 +64,7 @@ public final class RowPage<K, V> {
         byte[] decoded;
         try {
             decoded = Base64.getUrlDecoder().decode(token);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw badToken();
         }
         byte[] position = Arrays.copyOfRange(decoded, Math.min(HEADER_BYTES, decoded.length), decoded.length);

@@ -46,7 +46,7 @@ final class RowStream {
     }
 
     static void writeSnapshot(SnapshotView view, OutputStream target) throws IOException {
-        write(view, target, (table, value) -> value);
+        write(view, target, (_, value) -> value);
     }
 
     private static void write(SnapshotView view, OutputStream target, BiFunction<String, byte[], byte[]> values)

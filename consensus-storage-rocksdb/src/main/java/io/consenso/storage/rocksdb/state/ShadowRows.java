@@ -94,7 +94,7 @@ final class ShadowRows {
     /** Replaces the rows of a source key. */
     void replace(byte[] source, List<Row> rows, Digest digest) {
         if (keepsKeys) {
-            write(source, rows.isEmpty() ? null : rows.get(0).value, digest);
+            write(source, rows.isEmpty() ? null : rows.getFirst().value, digest);
             return;
         }
         Set<Row> changed = storedKeys(source);

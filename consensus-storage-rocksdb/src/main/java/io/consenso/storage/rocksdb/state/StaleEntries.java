@@ -266,7 +266,7 @@ final class StaleEntries {
             }
         }
         if (part.size() == checks) {
-            byte[] last = part.get(part.size() - 1).getKey();
+            byte[] last = part.getLast().getKey();
             return new Sweep(sweep.deleted(), KeyRange.ALL.after(last), sweep.repeats());
         }
         return sweep.repeats() ? new Sweep(sweep.deleted(), KeyRange.ALL, false) : null;

@@ -184,7 +184,7 @@ public final class Table<K, V> implements NamedTable<K, V> {
      */
     public <I> TableIndex<I, K, V> index(String name, Class<I> type, Function<? super V, ? extends I> keyOfValue) {
         Objects.requireNonNull(keyOfValue);
-        return TableIndex.of(this, name, type, (key, value) -> keyOfValue.apply(value));
+        return TableIndex.of(this, name, type, (_, value) -> keyOfValue.apply(value));
     }
 
     /** Returns an index whose keys depend on the key and the value of a row. */

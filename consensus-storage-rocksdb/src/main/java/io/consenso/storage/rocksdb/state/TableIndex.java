@@ -84,7 +84,7 @@ public final class TableIndex<I, K, V> {
             throw new IllegalArgumentException("the name of an index has the form of that of a table: " + name);
         }
         return new TableIndex<>(
-                table, familyPrefix(table.name()) + name, KeyCodec.of(type), keyOfRow, (key, value) -> true, false);
+                table, familyPrefix(table.name()) + name, KeyCodec.of(type), keyOfRow, (_, _) -> true, false);
     }
 
     /** Returns how the names of the column families of a table's indexes begin. */
@@ -111,7 +111,7 @@ public final class TableIndex<I, K, V> {
     public TableIndex<I, K, V> onlyIf(Predicate<? super V> included) {
         Objects.requireNonNull(included);
         return new TableIndex<>(
-                table, family, keys, keyOfRow, condition.and((key, value) -> included.test(value)), isUnique);
+                table, family, keys, keyOfRow, condition.and((_, value) -> included.test(value)), isUnique);
     }
 
     /** Returns the range of all rows in this index. Its methods narrow it. */

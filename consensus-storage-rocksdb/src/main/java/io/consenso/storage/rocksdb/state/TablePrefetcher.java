@@ -128,7 +128,7 @@ public final class TablePrefetcher {
         V value;
         try {
             value = table.decodeValue(version, table.decodeKey(key), stored);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // A migration may have converted the table meanwhile. Otherwise the command meets the same error.
             return;
         }
@@ -156,7 +156,7 @@ public final class TablePrefetcher {
                 C decoded;
                 try {
                     decoded = machine.schema().commands().decode(command);
-                } catch (RuntimeException e) {
+                } catch (RuntimeException _) {
                     // The timer reports that when it fires.
                     return;
                 }

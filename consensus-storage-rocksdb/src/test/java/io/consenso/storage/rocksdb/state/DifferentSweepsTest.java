@@ -67,7 +67,7 @@ class DifferentSweepsTest {
     private ScriptedMachine digesting() {
         var machine = new ScriptedMachine(List.of(ROWS), List.of(unique, rest));
         machine.attach((Effects) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Effects.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {Effects.class}, (_, _, arguments) -> {
                     seen.add(Arrays.asList(arguments));
                     return null;
                 }));

@@ -58,8 +58,8 @@ class IdempotencyKeysTest {
         @Override
         protected Optional<String> idempotencyKey(String text, int version) {
             return Optional.of(text)
-                    .filter(any -> version >= keysFrom && text.contains(":"))
-                    .map(any -> text.substring(0, text.indexOf(':')));
+                    .filter(_ -> version >= keysFrom && text.contains(":"))
+                    .map(_ -> text.substring(0, text.indexOf(':')));
         }
 
         @Override
@@ -109,7 +109,7 @@ class IdempotencyKeysTest {
     }
 
     private static Consumer<Tables> fail(RuntimeException thrown) {
-        return put("undone").andThen(tables -> {
+        return put("undone").andThen(_ -> {
             throw thrown;
         });
     }
@@ -340,17 +340,17 @@ class IdempotencyKeysTest {
         }
 
         machine = machines.get(0);
-        keys.get(0).removeExpired(now, false);
+        keys.getFirst().removeExpired(now, false);
         long[] left = expiries.values().stream()
                 .mapToLong(time -> time)
                 .filter(time -> time > now)
                 .sorted()
                 .toArray();
-        assertThat(keys.get(0).dueMillis()).isEqualTo(left[0]);
+        assertThat(keys.getFirst().dueMillis()).isEqualTo(left[0]);
         assertThat(storedRows()).isBetween(2L * left.length, 3L * left.length);
-        keys.get(0).removeExpired(left[left.length - 1], false);
+        keys.getFirst().removeExpired(left[left.length - 1], false);
         assertThat(storedRows()).isZero();
-        assertThat(keys.get(0).isEmpty()).isTrue();
+        assertThat(keys.getFirst().isEmpty()).isTrue();
     }
 
     @Test

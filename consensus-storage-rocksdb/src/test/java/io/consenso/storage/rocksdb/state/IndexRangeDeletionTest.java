@@ -74,7 +74,7 @@ class IndexRangeDeletionTest {
     }
 
     private void runAndReject(Consumer<Tables> command) {
-        assertThatThrownBy(() -> machine.run(command.andThen(tables -> {
+        assertThatThrownBy(() -> machine.run(command.andThen(_ -> {
                     throw new ConsensusException.Rejected("no");
                 })))
                 .hasMessage("no");
@@ -127,7 +127,7 @@ class IndexRangeDeletionTest {
     void theOrderOfPutsCountsAndAnEarlierViewKeepsItsRows() throws IOException {
         TableView earlier = machine.view(1);
         machine.run(this::deleteBetweenPuts);
-        assertKeys(earlier, key -> true);
+        assertKeys(earlier, _ -> true);
         earlier.release();
         assertKeysAlsoAfterRestart(IndexRangeDeletionTest::isLeftAfterPuts);
     }
@@ -137,9 +137,9 @@ class IndexRangeDeletionTest {
         runAndReject(tables -> {
             deleteBetweenPuts(tables);
             tables.deleteRange(unique.all());
-            assertKeys(tables, key -> false);
+            assertKeys(tables, _ -> false);
         });
-        assertKeysAlsoAfterRestart(key -> true);
+        assertKeysAlsoAfterRestart(_ -> true);
         machine.run(tables ->
                 assertThat(tables.scan(ROWS.all())).allMatch(row -> row.getKey().equals(row.getValue())));
     }
@@ -149,7 +149,7 @@ class IndexRangeDeletionTest {
         machine.run(tables -> tables.deleteRange(ROWS.all().below(2_000L)));
         runAndReject(tables -> {
             tables.deleteRange(PARITY.all());
-            assertKeys(tables, key -> false);
+            assertKeys(tables, _ -> false);
         });
         assertKeysAlsoAfterRestart(key -> key >= 2_000);
     }
@@ -230,7 +230,7 @@ class IndexRangeDeletionTest {
         copy.attach((Effects) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Effects.class},
-                (proxy, method, arguments) -> digested.add(Arrays.asList(arguments))));
+                (_, _, arguments) -> digested.add(Arrays.asList(arguments))));
         builds.restart(machine, copy).run(command);
         return digested;
     }

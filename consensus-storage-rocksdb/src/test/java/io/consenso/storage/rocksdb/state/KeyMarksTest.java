@@ -123,7 +123,7 @@ class KeyMarksTest {
         ScriptedMachine leader = filled(with(NUMBERS, STEP));
         Table<Double, Long> other = table(double.class);
         ScriptedMachine next = builds.restart(
-                leader, with(other, MigrationStep.fill(2, FIRST, other, (key, value) -> Map.of(1.0, value))));
+                leader, with(other, MigrationStep.fill(2, FIRST, other, (_, value) -> Map.of(1.0, value))));
 
         next.migrating().applyPart(2, leader.migrating().planPart(2, 9).changes());
 
@@ -150,7 +150,7 @@ class KeyMarksTest {
         ScriptedMachine machine = builds.open(with(
                 NUMBERS,
                 MigrationStep.fill(2, NUMBERS, FIRST, (key, value) -> Map.of(new Key(1, key, State.DONE), value)),
-                MigrationStep.fill(3, table(Renamed.class), table(int.class), (key, value) -> Map.of(2, value))));
+                MigrationStep.fill(3, table(Renamed.class), table(int.class), (_, value) -> Map.of(2, value))));
         machine.run(tables -> tables.put(NUMBERS, 2L, 3L));
 
         migrateTwice(machine);

@@ -69,12 +69,12 @@ class LargeDeletionsTest {
 
     private ScriptedMachine machine() {
         MigrationStep step = convertsTable
-                ? MigrationStep.convert(2, ROWS, ROWS, (key, value) -> value + 5)
+                ? MigrationStep.convert(2, ROWS, ROWS, (_, value) -> value + 5)
                 : MigrationStep.drop(2, ScriptedMachine.A);
         ScriptedMachine machine =
                 Builds.machine(List.of(ROWS), List.of(UNIQUE, PARITY, ADDED), step, MigrationStep.index(2, ADDED));
         machine.attach((Effects) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Effects.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {Effects.class}, (_, _, arguments) -> {
                     digested.add(Arrays.asList(arguments));
                     return null;
                 }));
@@ -151,7 +151,7 @@ class LargeDeletionsTest {
             if (part.rowsLeft() == 0) {
                 onBoth(replica -> replica.versionRaised(2));
                 model = new TreeMap<>(model);
-                model.replaceAll((key, value) -> convertsTable ? value + 5 : value);
+                model.replaceAll((_, value) -> convertsTable ? value + 5 : value);
                 return;
             }
         }
@@ -227,7 +227,7 @@ class LargeDeletionsTest {
         long to = from + random.nextLong(KEYS / 2, KEYS);
         Comparator<Map.Entry<Long, Long>> byKey = Map.Entry.comparingByKey();
         Selection ascending = switch (kind) {
-            case 0 -> new Selection(ROWS.all(), row -> true, byKey);
+            case 0 -> new Selection(ROWS.all(), _ -> true, byKey);
             case 1, 2 -> new Selection(ROWS.all().below(to), row -> row.getKey() < to, byKey);
             case 3, 4, 5, 6 ->
                 new Selection(
@@ -242,7 +242,7 @@ class LargeDeletionsTest {
                         PARITY.where(from & 1).until(to),
                         row -> (row.getValue() & 1) == (from & 1) && row.getKey() < to,
                         byKey);
-            case 9 -> new Selection(PARITY.all(), row -> true, Comparator.comparingLong(row -> row.getValue() & 1));
+            case 9 -> new Selection(PARITY.all(), _ -> true, Comparator.comparingLong(row -> row.getValue() & 1));
             default ->
                 new Selection(
                         ADDED.all().atMost(to / 100),

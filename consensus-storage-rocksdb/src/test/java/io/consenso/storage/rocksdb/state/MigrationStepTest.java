@@ -47,7 +47,7 @@ class MigrationStepTest {
     /** Each letter of a value points to its row, so rows derive the same keys. */
     private static final List<MigrationStep> STEPS = List.of(
             MigrationStep.fill(2, A, INDEX, MigrationStepTest::letters),
-            MigrationStep.convert(2, A, LENGTHS, (key, value) -> (long) value.length()),
+            MigrationStep.convert(2, A, LENGTHS, (_, value) -> (long) value.length()),
             MigrationStep.drop(2, OTHER));
 
     @TempDir
@@ -182,7 +182,7 @@ class MigrationStepTest {
                     follower.run(command);
                 }
                 assertThatThrownBy(() -> leader.run(
-                                randomCommand(random, new TreeMap<>()).andThen(tables -> {
+                                randomCommand(random, new TreeMap<>()).andThen(_ -> {
                                     throw new ConsensusException.Rejected("no");
                                 })))
                         .isInstanceOf(ConsensusException.Rejected.class);
@@ -245,7 +245,7 @@ class MigrationStepTest {
     void aStepThatThrowsDoesNotPreventAStart() throws IOException {
         ScriptedMachine before = open(List.of());
         before.run(tables -> tables.put(A, "k", "v"));
-        MigrationStep broken = MigrationStep.convert(2, A, LENGTHS, (key, value) -> {
+        MigrationStep broken = MigrationStep.convert(2, A, LENGTHS, (_, _) -> {
             throw new NoClassDefFoundError();
         });
 
@@ -347,7 +347,7 @@ class MigrationStepTest {
         ScriptedMachine first = withThreeRows(STEPS);
         advance(first, 5);
 
-        ScriptedMachine second = copy(first, false, List.of(MigrationStep.convert(2, A, INDEX, (key, value) -> "!")));
+        ScriptedMachine second = copy(first, false, List.of(MigrationStep.convert(2, A, INDEX, (_, _) -> "!")));
 
         assertThat(advance(second, 3)).isFalse();
         assertThat(second.rows()).isEqualTo("1=1 2=2 x=x");
@@ -396,7 +396,7 @@ class MigrationStepTest {
     @Test
     void aPartHasBoundedBytes() throws IOException {
         ScriptedMachine machine =
-                withThreeRows(List.of(MigrationStep.convert(2, A, A, (key, value) -> value.repeat(200_000))));
+                withThreeRows(List.of(MigrationStep.convert(2, A, A, (_, value) -> value.repeat(200_000))));
 
         assertThat(machine.migrating().planPart(2, 100).rows()).isEqualTo(1);
     }
@@ -409,7 +409,7 @@ class MigrationStepTest {
         assertThatThrownBy(() -> machine.migrating().planPart(2, 100))
                 .hasMessageContaining("the rows that index already has");
 
-        ScriptedMachine dropping = copy(machine, false, List.of(STEPS.get(0), MigrationStep.drop(2, INDEX)));
+        ScriptedMachine dropping = copy(machine, false, List.of(STEPS.getFirst(), MigrationStep.drop(2, INDEX)));
 
         assertThat(advance(dropping, 100)).isFalse();
         assertThat(rows(dropping, INDEX)).containsOnlyKeys("1", "2", "x");
@@ -420,7 +420,7 @@ class MigrationStepTest {
         List<MigrationStep> steps = List.of(
                 MigrationStep.fill(2, A, INDEX, MigrationStepTest::letters),
                 MigrationStep.drop(3, INDEX),
-                MigrationStep.convert(4, A, INDEX, (key, value) -> "new"),
+                MigrationStep.convert(4, A, INDEX, (_, _) -> "new"),
                 MigrationStep.drop(4, INDEX));
         for (boolean asStream : List.of(false, true)) {
             ScriptedMachine machine = withThreeRows(steps);
@@ -490,7 +490,7 @@ class MigrationStepTest {
         for (int i = 0; i < 8; i++) {
             AnyInput.checkBytes(random, samples, IllegalArgumentException.class, input -> {
                 // The command drops what the last input has left unsaved.
-                assertThatThrownBy(() -> follower.run(ScriptedMachine.UNENCODABLE, tables -> {}));
+                assertThatThrownBy(() -> follower.run(ScriptedMachine.UNENCODABLE, _ -> {}));
                 follower.migrating().applyPart(2, first);
                 follower.run(tables -> tables.put(A, "1", "changed"));
                 follower.migrating().applyPart(2, Bytes.wrap(input));
@@ -514,8 +514,9 @@ class MigrationStepTest {
     void contradictoryStepsAreRefused() throws IOException {
         Table<String, String> unknown = Table.of("unknown", Codec.UTF8, Codec.UTF8);
         assertThatThrownBy(() -> MigrationStep.drop(1, A)).hasMessageContaining("version 2 or higher");
-        assertThatThrownBy(() -> open(List.of(STEPS.get(0), STEPS.get(0)))).hasMessageContaining("the same table");
-        assertThatThrownBy(() -> open(List.of(MigrationStep.convert(2, unknown, A, (key, value) -> value))))
+        assertThatThrownBy(() -> open(List.of(STEPS.getFirst(), STEPS.getFirst())))
+                .hasMessageContaining("the same table");
+        assertThatThrownBy(() -> open(List.of(MigrationStep.convert(2, unknown, A, (_, value) -> value))))
                 .hasMessageContaining("not passed to the constructor");
     }
 }

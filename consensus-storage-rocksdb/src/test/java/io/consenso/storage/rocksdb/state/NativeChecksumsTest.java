@@ -58,7 +58,7 @@ class NativeChecksumsTest {
     @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
     void aStateWorksInADirectoryThatRocksDbCannotSpell() throws IOException {
         directory = Files.createDirectory(directory.resolve("\ud842\udfb7"));
-        for (Path file : capture("captured", "k", options -> {})) {
+        for (Path file : capture("captured", "k", _ -> {})) {
             assertThat(match(file)).isTrue();
         }
 
@@ -73,7 +73,7 @@ class NativeChecksumsTest {
 
     @Test
     void aChangedOrCutTableOrManifestIsFound() throws IOException {
-        List<Path> files = capture("long", "k".repeat(40_000), options -> {});
+        List<Path> files = capture("long", "k".repeat(40_000), _ -> {});
         assertThat(files).hasSize(2);
         assertThat(Files.size(files.get(1))).as("a manifest of several blocks").isGreaterThan(64 << 10);
         for (Path file : files) {
@@ -108,7 +108,7 @@ class NativeChecksumsTest {
 
     @Test
     void aFileThatCannotBeOpenedIsNotCalledDamaged() throws IOException {
-        for (Path file : capture("gone", "key", options -> {})) {
+        for (Path file : capture("gone", "key", _ -> {})) {
             Files.delete(file);
             assertThatThrownBy(() -> match(file)).isInstanceOf(IOException.class);
         }

@@ -116,7 +116,7 @@ class RocksStateMachineTest {
             tables.put(A, "pending", "4");
             tables.put(A, "new", "5");
         };
-        assertThatThrownBy(() -> machine.run(changes.andThen(tables -> {
+        assertThatThrownBy(() -> machine.run(changes.andThen(_ -> {
                     throw new ConsensusException.Rejected("no");
                 })))
                 .isInstanceOf(ConsensusException.Rejected.class);
@@ -132,7 +132,7 @@ class RocksStateMachineTest {
         assertThatThrownBy(() -> machine.run(
                         changes.andThen(tables -> tables.put(Table.of("c", Codec.UTF8, Codec.UTF8), "", ""))))
                 .hasMessageContaining("not passed to the constructor");
-        assertThatThrownBy(() -> machine.run(changes.andThen(tables -> machine.query(Bytes.EMPTY))))
+        assertThatThrownBy(() -> machine.run(changes.andThen(_ -> machine.query(Bytes.EMPTY))))
                 .hasMessageContaining("cannot run a query");
         assertThat(machine.rows()).isEqualTo("pending=2 stored=1");
     }
@@ -330,7 +330,7 @@ class RocksStateMachineTest {
                         assertThatThrownBy(() -> ScriptedMachine.rows(tables)).isInstanceOf(IOError.class)))
                 .isInstanceOf(IOError.class)
                 .hasMessageContaining("checksum");
-        assertThatThrownBy(() -> machine.run(tables -> {})).isInstanceOf(IOError.class);
+        assertThatThrownBy(() -> machine.run(_ -> {})).isInstanceOf(IOError.class);
         assertThatThrownBy(machine::entryApplied).isInstanceOf(IOError.class);
         assertThatThrownBy(() -> machine.capture(directory.resolve("later"))).isInstanceOf(IOError.class);
     }

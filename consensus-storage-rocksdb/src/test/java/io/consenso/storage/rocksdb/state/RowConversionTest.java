@@ -33,7 +33,7 @@ class RowConversionTest {
             (key, text) -> 10 * Long.parseLong(text.substring(key.length())),
             (key, dimes) -> key + (dimes / 10));
     private static final Table<String, Long> CENTS =
-            DIMES.convertedIn(3, Codec.LONG, (key, dimes) -> dimes * 10, (key, cents) -> cents / 10);
+            DIMES.convertedIn(3, Codec.LONG, (_, dimes) -> dimes * 10, (_, cents) -> cents / 10);
     private static final TableIndex<Long, String, String> OLD_INDEX =
             A.index("i", Long.class, text -> Long.parseLong(text.substring(1))).unique();
     private static final TableIndex<Long, String, Long> BY_EUROS =
@@ -160,7 +160,7 @@ class RowConversionTest {
     void warnsOnceIfAPutLosesWhatOnlyTheOldTypeHolds() throws IOException {
         Table<String, String> names = Table.of("full-names", Codec.UTF8, Codec.UTF8);
         Table<String, String> initials =
-                names.convertedIn(2, Codec.UTF8, (key, name) -> name.substring(0, 1), (key, initial) -> initial);
+                names.convertedIn(2, Codec.UTF8, (_, name) -> name.substring(0, 1), (_, initial) -> initial);
         ScriptedMachine machine = builds.open(new ScriptedMachine(initials));
         machine.run(tables ->
                 Map.of("a", "Ada", "b", "Bob", "c", "C", "d", "").forEach((key, name) -> tables.put(names, key, name)));
@@ -193,7 +193,7 @@ class RowConversionTest {
                 .hasMessageContaining("no longer stores");
         assertThatThrownBy(() -> builds.open(Builds.machine(List.of(CENTS), List.of(OLD_INDEX))))
                 .hasMessageContaining("no longer stores");
-        assertThatThrownBy(() -> CENTS.convertedIn(3, Codec.LONG, (key, old) -> old, (key, value) -> value))
+        assertThatThrownBy(() -> CENTS.convertedIn(3, Codec.LONG, (_, old) -> old, (_, value) -> value))
                 .hasMessageContaining("a version above 3");
     }
 }

@@ -35,8 +35,8 @@ class ScriptedMachine extends RocksStateMachine<String, String, String, Bytes> {
             },
             bytes -> Bytes.wrap(bytes).toUtf8());
 
-    Consumer<Tables> command = tables -> {};
-    Function<TableView, String> query = view -> "";
+    Consumer<Tables> command = _ -> {};
+    Function<TableView, String> query = _ -> "";
 
     ScriptedMachine(Table<?, ?>... tables) {
         this(List.of(tables), List.of());

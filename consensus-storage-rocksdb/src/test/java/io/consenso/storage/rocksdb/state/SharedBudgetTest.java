@@ -182,7 +182,7 @@ class SharedBudgetTest {
 
     private String fileLimit(int number) throws IOException {
         List<Path> options = files(number, "OPTIONS");
-        return Files.readAllLines(options.get(options.size() - 1)).stream()
+        return Files.readAllLines(options.getLast()).stream()
                 .filter(line -> line.contains("max_open_files"))
                 .findFirst()
                 .orElseThrow()
@@ -333,7 +333,7 @@ class SharedBudgetTest {
                 .toArray(CompletableFuture<?>[]::new));
         for (int i = 0; !all.isDone(); i++) {
             MetricSource metrics = current.get(i % 4);
-            Stream.of(Metric.values()).filter(metric -> metrics != null).forEach(metric -> metrics.read(metric));
+            Stream.of(Metric.values()).filter(_ -> metrics != null).forEach(metric -> metrics.read(metric));
         }
         all.join();
     }
@@ -357,9 +357,9 @@ class SharedBudgetTest {
                     .toList();
             database.write(ColumnFamilies.shadowOf(B.name()), rows);
             database.replaceTables(List.of(B.name()), List.of());
-            assertThat(database.get(null, B.name(), rows.get(0).key)).isEqualTo(rows.get(0).value);
+            assertThat(database.get(null, B.name(), rows.getFirst().key)).isEqualTo(rows.getFirst().value);
             database.deleteRange(B.name(), KeyRange.ALL);
-            assertThat(database.get(null, B.name(), rows.get(0).key)).isNull();
+            assertThat(database.get(null, B.name(), rows.getFirst().key)).isNull();
         }
     }
 

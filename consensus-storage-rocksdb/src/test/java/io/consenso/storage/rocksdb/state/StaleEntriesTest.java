@@ -161,7 +161,7 @@ class StaleEntriesTest {
         machine.run(tables -> LongStream.range(1, 5_000).forEach(i -> tables.put(ROWS, -i, 2 * DELETED + i)));
         assertThat(keys(view, UNIQUE.all())).containsExactly(DELETED, DELETED + 1);
         view.release();
-        machine.run(tables -> {});
+        machine.run(_ -> {});
 
         machine.run(tables -> assertThat(tables.get(UNIQUE, 100L)).contains(100L));
     }
@@ -229,7 +229,7 @@ class StaleEntriesTest {
                 Builds.machine(
                         List.of(ROWS),
                         List.of(UNIQUE, PARITY),
-                        MigrationStep.convert(2, ROWS, ROWS, (key, value) -> value + 1)));
+                        MigrationStep.convert(2, ROWS, ROWS, (_, value) -> value + 1)));
         assertThat(Builds.advance(converting, 99)).isFalse();
         ScriptedMachine without = builds.restart(machine, new ScriptedMachine(ROWS));
         without.run(tables -> tables.put(ROWS, 1L, 8L));

@@ -162,7 +162,7 @@ class TableIndexTest {
     @Test
     void aStepReplacesOrDropsAnIndexThatEarlierVersionsKeep() throws IOException {
         ScriptedMachine first = filled(with(BY_VALUE));
-        TableIndex<String, String, String> byKey = A.index("i", String.class, (key, value) -> key);
+        TableIndex<String, String, String> byKey = A.index("i", String.class, (key, _) -> key);
         ScriptedMachine replacing = builds.restart(
                 first, Builds.machine(List.of(A), List.of(BY_VALUE, byKey), MigrationStep.index(2, byKey)));
         ScriptedMachine dropping = builds.restart(first, with(BY_VALUE, MigrationStep.drop(2, BY_VALUE)));
@@ -187,11 +187,11 @@ class TableIndexTest {
         TableIndex<Integer, String, String> byNumber = A.index("i", int.class, value -> Integer.parseInt(value, 36));
         ScriptedMachine wrong = filled(
                 with(byNumber, MigrationStep.convert(2, A, A, (key, value) -> key.equals("3") ? "?" : value + "1")));
-        assertThatThrownBy(() -> IntStream.range(0, 9).forEach(part -> advance(wrong, 1)))
+        assertThatThrownBy(() -> IntStream.range(0, 9).forEach(_ -> advance(wrong, 1)))
                 .hasRootCauseInstanceOf(NumberFormatException.class);
 
         ScriptedMachine corrected =
-                builds.restart(wrong, with(byNumber, MigrationStep.convert(2, A, A, (key, value) -> value + "2")));
+                builds.restart(wrong, with(byNumber, MigrationStep.convert(2, A, A, (_, value) -> value + "2")));
 
         assertThat(advance(corrected, 9)).isFalse();
         assertThat(keys(corrected, byNumber)).containsExactly("3", "2", "1");
@@ -202,8 +202,8 @@ class TableIndexTest {
     @Test
     void anIndexHasTheRowsOfAFunctionThatNeverRepeatsItsResult() throws IOException {
         var ids = new AtomicLong();
-        MigrationStep convert = MigrationStep.convert(2, A, A, (key, value) -> "id" + ids.incrementAndGet());
-        MigrationStep fill = MigrationStep.fill(2, A, A, (key, value) -> Map.of(key, "id" + ids.incrementAndGet()));
+        MigrationStep convert = MigrationStep.convert(2, A, A, (_, _) -> "id" + ids.incrementAndGet());
+        MigrationStep fill = MigrationStep.fill(2, A, A, (key, _) -> Map.of(key, "id" + ids.incrementAndGet()));
         for (MigrationStep step : List.of(convert, fill)) {
             for (boolean isChangedAgain : List.of(false, true)) {
                 ScriptedMachine machine = filled(with(UNIQUE, step));
@@ -225,8 +225,7 @@ class TableIndexTest {
     @Test
     void theIndexOfADroppedTableIsEmptyAndARowOfItMustNotReplaceAnother() throws IOException {
         ScriptedMachine dropping = filled(with(UNIQUE, MigrationStep.drop(2, A)));
-        ScriptedMachine merging =
-                filled(with(BY_VALUE, MigrationStep.fill(2, A, A, (key, value) -> Map.of("", value))));
+        ScriptedMachine merging = filled(with(BY_VALUE, MigrationStep.fill(2, A, A, (_, value) -> Map.of("", value))));
 
         assertThat(advance(dropping, 9)).isFalse();
         dropping.run(tables -> tables.put(A, "9", "x"));

@@ -93,7 +93,7 @@ class TablesModelTest {
                 List.of(UNIQUE, GRADED, EVEN),
                 MigrationStep.fill(
                         2, ITEMS, ITEMS, (slot, value) -> Map.of(new Slot(slot.queue(), -slot.place()), value)),
-                MigrationStep.convert(2, PLAIN, PLAIN, (slot, value) -> value + 1),
+                MigrationStep.convert(2, PLAIN, PLAIN, (_, value) -> value + 1),
                 MigrationStep.index(2, EVEN));
     }
 
@@ -234,7 +234,7 @@ class TablesModelTest {
         Comparator<Map.Entry<Slot, Long>> byKey = Map.Entry.comparingByKey(ORDER);
         Predicate<Map.Entry<Slot, Long>> inQueue = row -> row.getKey().queue().equals(slot.queue());
         Selection ascending = switch (random.nextInt(tables.version() < 2 ? 7 : 8)) {
-            case 0 -> new Selection(table.all(), row -> true, byKey);
+            case 0 -> new Selection(table.all(), _ -> true, byKey);
             case 1 -> new Selection(table.where(slot.queue()), inQueue, byKey);
             case 2 ->
                 new Selection(

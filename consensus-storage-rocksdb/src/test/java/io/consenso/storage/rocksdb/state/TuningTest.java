@@ -57,7 +57,7 @@ class TuningTest {
     }
 
     private static ScriptedMachine database(Consumer<DBOptions> tuning) {
-        return tuned(tuning, options -> {});
+        return tuned(tuning, _ -> {});
     }
 
     private static ScriptedMachine table(Consumer<ColumnFamilyOptions> tuning) {

@@ -37,7 +37,7 @@ public final class EtcdCommand {
         words.replaceAll(word -> word.matches("(?s)-[a-z][a-z-]+(=.*)?") ? "-" + word : word);
         if (words.isEmpty()) {
             words.add(new Variables(environment).describeNode() ? "node" : "help");
-        } else if (words.get(0).matches("(?s)--(?!(help|version)$).*")) {
+        } else if (words.getFirst().matches("(?s)--(?!(help|version)$).*")) {
             words.add(0, "node");
         }
         return words.toArray(String[]::new);

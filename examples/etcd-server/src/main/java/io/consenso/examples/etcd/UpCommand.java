@@ -102,7 +102,7 @@ final class UpCommand implements Callable<Integer> {
     private boolean listens(String name) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(name))) {
             return socket.isConnected();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

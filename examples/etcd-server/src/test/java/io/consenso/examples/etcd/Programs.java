@@ -34,10 +34,10 @@ final class Programs implements AutoCloseable {
     LocalProcess start(String line) throws IOException {
         List<String> words = List.of(line.strip().split(" +"));
         List<String> command = new ArrayList<>(Members.ours(Members.SHORT_LIVED));
-        if (words.get(0).equals("consenso")) {
+        if (words.getFirst().equals("consenso")) {
             command.set(command.size() - 1, Consenso.class.getName());
-        } else if (!words.get(0).equals("etcd")) {
-            requireInstalled(words.get(0));
+        } else if (!words.getFirst().equals("etcd")) {
+            requireInstalled(words.getFirst());
             command = new ArrayList<>(words.subList(0, 1));
         }
         command.addAll(words.subList(1, words.size()));

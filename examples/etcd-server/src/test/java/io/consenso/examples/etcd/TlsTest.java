@@ -66,8 +66,8 @@ class TlsTest {
 
         assertThat(run(etcdctl(0) + " --command-timeout=60s --cert=DIR/client.crt --key=DIR/client.key put k v"))
                 .isEqualTo("OK\n");
-        ManagedChannel anonymous = NettyChannelBuilder.forAddress("127.0.0.1", ports.get(0))
-                .proxyDetector(target -> null)
+        ManagedChannel anonymous = NettyChannelBuilder.forAddress("127.0.0.1", ports.getFirst())
+                .proxyDetector(_ -> null)
                 .sslContext(GrpcSslContexts.forClient()
                         .trustManager(directory.resolve("ca.crt").toFile())
                         .build())

@@ -22,7 +22,7 @@ class UpTest {
     @Tag("long")
     void etcdctlWorksAtOnceAndASignalStopsAllMembers(@TempDir Path directory) throws Exception {
         Programs.requireInstalled("etcdctl");
-        int port = IntStream.generate(() -> LocalCluster.freePorts(PORTS).get(0))
+        int port = IntStream.generate(() -> LocalCluster.freePorts(PORTS).getFirst())
                 .filter(first -> IntStream.range(first, first + PORTS).allMatch(LocalCluster::isFree))
                 .findFirst()
                 .orElseThrow();

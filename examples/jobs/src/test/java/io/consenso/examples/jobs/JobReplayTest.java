@@ -38,7 +38,7 @@ class JobReplayTest {
         try (var simulation = new Simulation(1)) {
             var nodes = SimulatedCluster.of(simulation, Raft.engine(), 1, JobQueue::new)
                     .options(ReplicaOptions.builder().version(2).build());
-            var cluster = nodes.furtherGroup("jobs", Raft.engine(), peer -> new JobQueue())
+            var cluster = nodes.furtherGroup("jobs", Raft.engine(), _ -> new JobQueue())
                     .options(
                             ReplicaOptions.builder().version(2).archive(archive).build());
             nodes.start();

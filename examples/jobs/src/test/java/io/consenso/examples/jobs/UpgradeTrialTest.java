@@ -29,7 +29,7 @@ class UpgradeTrialTest {
     @MethodSource("engines")
     void upgradesUnderEveryFault(EngineFactory<?> engine) {
         var released = ApplicationBuild.of(1, ReleasedJobQueue::new);
-        var next = ApplicationBuild.of(3, JobQueue::new).withNewRequests((random, client) -> newRequest(random));
+        var next = ApplicationBuild.of(3, JobQueue::new).withNewRequests((random, _) -> newRequest(random));
         Trial.ofUpgrade(engine, released, next)
                 .workload(Workload.commands(ReleasedJobQueue.SCHEMA, UpgradeTrialTest::oldCommand))
                 .run(3);

@@ -63,7 +63,7 @@ final class DoubtfulSettings implements Consumer<StartFailure> {
     static boolean hasRun(String data) {
         try {
             return Files.exists(PathText.parse(data).resolve(IDENTITY));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }
@@ -85,7 +85,7 @@ final class DoubtfulSettings implements Consumer<StartFailure> {
                     .filter(member -> !member.getKey().value().equals(self))
                     .limit(ASKED_MEMBERS_MAX)
                     .anyMatch(member -> listens(Addresses.parse(Addresses.withoutRole(member.getValue()))));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             return false;
         } finally {
             if (members instanceof StatefulSetMembers pods) {
@@ -98,7 +98,7 @@ final class DoubtfulSettings implements Consumer<StartFailure> {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(member.getHostString(), member.getPort()), CONNECT_MILLIS);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

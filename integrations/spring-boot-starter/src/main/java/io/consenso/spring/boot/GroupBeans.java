@@ -66,7 +66,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     private final Map<String, String> factories = new TreeMap<>();
     private final Map<String, Start> starts = new ConcurrentHashMap<>();
 
-    private volatile Consumer<Object> handleAction = handle -> {};
+    private volatile Consumer<Object> handleAction = _ -> {};
 
     private record Start(Thread thread, CompletableFuture<?> handle) {}
 
@@ -190,7 +190,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     }
 
     private Stream<String> partitionNamesOfClient() {
-        return PropertyText.find(environment, PARTITION_NAMES).filter(any -> mode == Mode.CLIENT).stream()
+        return PropertyText.find(environment, PARTITION_NAMES).filter(_ -> mode == Mode.CLIENT).stream()
                 .flatMap(List::stream)
                 .map(String::strip)
                 .filter(name -> !name.isEmpty());

@@ -47,7 +47,7 @@ record HealthReport(String status, Map<String, Object> details) {
     private static Health named(String name, Health health, boolean isExempt) {
         return new Health(
                 health.isLive(),
-                health.problem().filter(any -> !isExempt || !health.isLive()).map(text -> name + ": " + text));
+                health.problem().filter(_ -> !isExempt || !health.isLive()).map(text -> name + ": " + text));
     }
 
     /** The problem of a user of the groups changes no status, because the replicas still answer. */

@@ -84,7 +84,7 @@ final class LockRelease implements BeanPostProcessor, ApplicationListener<Contex
             if (host.nanoTime() - start >= stepNanos) {
                 LOG.warn(
                         "A thread still holds or awaits a lock, so the locks of this process stay until its lease ends");
-                var unused = groupsClosed.thenRun(coordination::close);
+                var _ = groupsClosed.thenRun(coordination::close);
                 return;
             }
             host.awaitUninterruptibly(groupsClosed, POLL.toNanos());

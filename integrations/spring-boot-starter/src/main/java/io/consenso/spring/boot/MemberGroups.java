@@ -134,7 +134,7 @@ final class MemberGroups extends Groups {
     private Node open(Storage storage, NettyOptions network, NodeOptions limits) {
         try {
             requireNoRenaming(((RocksStorage) storage).groups());
-            Node started = Node.start(NettyTransport.bind(network), self -> storage, limits);
+            Node started = Node.start(NettyTransport.bind(network), _ -> storage, limits);
             settings.properties().retiredGroups().forEach(new NodeAccess(started)::retire);
             return started;
         } catch (BindException e) {
@@ -216,7 +216,7 @@ final class MemberGroups extends Groups {
             throw new StartFailure(
                     data + " has the data of the groups " + unused + ", which have no state machine. The groups "
                             + added + " would begin empty.",
-                    "If a bean was renamed, keep its data with @ReplicatedGroup(\"" + unused.get(0)
+                    "If a bean was renamed, keep its data with @ReplicatedGroup(\"" + unused.getFirst()
                             + "\"). If the old groups are given up, set consenso.retired-groups="
                             + String.join(",", unused) + ".");
         } else if (!unused.isEmpty()) {
@@ -235,7 +235,7 @@ final class MemberGroups extends Groups {
     @Override
     public Partitions startPartitions(String name) {
         try {
-            return sets.start(name, node, holders, partitions -> partitions.autopilot(steering(name)), any -> {});
+            return sets.start(name, node, holders, partitions -> partitions.autopilot(steering(name)), _ -> {});
         } catch (IOException | RuntimeException e) {
             throw failure(
                     "partitions '" + name + "'",

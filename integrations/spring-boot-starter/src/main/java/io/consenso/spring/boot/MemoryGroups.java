@@ -54,7 +54,7 @@ final class MemoryGroups extends Groups {
         network = new MemoryNetwork(members);
         try {
             for (PeerId member : members) {
-                nodes.add(Node.start(network.transport(member), self -> new MemoryStorage(), limits));
+                nodes.add(Node.start(network.transport(member), _ -> new MemoryStorage(), limits));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -98,7 +98,7 @@ final class MemoryGroups extends Groups {
                     name,
                     node(),
                     () -> alone,
-                    any -> {},
+                    _ -> {},
                     partitions -> partitions.copies(1).autopilot(STEERING));
         } catch (IOException | IllegalArgumentException e) {
             throw new StartFailure(
@@ -175,7 +175,7 @@ final class MemoryGroups extends Groups {
 
     @Override
     public Node node() {
-        return nodes.get(0);
+        return nodes.getFirst();
     }
 
     @Override

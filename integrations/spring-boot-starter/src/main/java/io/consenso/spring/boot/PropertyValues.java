@@ -56,11 +56,11 @@ final class PropertyValues extends AbstractBindHandler {
         this.foreign = foreign;
         this.doubts = doubts;
         parsers = Map.of(
-                boolean.class, (key, text) -> Words.isOn(text),
-                Boolean.class, (key, text) -> Words.isOn(text),
+                boolean.class, (_, text) -> Words.isOn(text),
+                Boolean.class, (_, text) -> Words.isOn(text),
                 Duration.class, (key, text) -> duration(key, text, allowsShortTimes),
                 DataSize.class, (key, text) -> size(key, text),
-                ConsensoProperties.Engine.class, (key, text) -> engine(text));
+                ConsensoProperties.Engine.class, (_, text) -> engine(text));
     }
 
     @Override
@@ -128,7 +128,7 @@ final class PropertyValues extends AbstractBindHandler {
     private static @Nullable Object readByBoot(String text, Class<?> type) {
         try {
             return ApplicationConversionService.getSharedInstance().convert(text, type);
-        } catch (ConversionException e) {
+        } catch (ConversionException _) {
             return null;
         }
     }

@@ -89,7 +89,7 @@ final class RemoteGroups extends Groups {
 
     @Override
     public PartitionClient startPartitions(String name) {
-        return partitions.computeIfAbsent(name, first -> {
+        return partitions.computeIfAbsent(name, _ -> {
             PartitionClient client = PartitionClient.open(transport, name, options);
             return followsNewHistories ? client.followNewHistories() : client;
         });
@@ -97,8 +97,8 @@ final class RemoteGroups extends Groups {
 
     @Override
     public void started() {
-        var unused = problem()
-                .thenAccept(problem -> problem.filter(text -> !isClosed.get()).ifPresent(LOG::warn));
+        var _ = problem()
+                .thenAccept(problem -> problem.filter(_ -> !isClosed.get()).ifPresent(LOG::warn));
     }
 
     private synchronized CompletableFuture<Optional<String>> problem() {
@@ -131,7 +131,7 @@ final class RemoteGroups extends Groups {
         });
         return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
                 .orTimeout(LISTING.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
-                .handle((all, failure) -> missing.isEmpty()
+                .handle((_, _) -> missing.isEmpty()
                         ? Optional.empty()
                         : Optional.of(ForeignText.line(
                                 "The members at " + addresses + " serve the groups " + served + ", but not " + missing

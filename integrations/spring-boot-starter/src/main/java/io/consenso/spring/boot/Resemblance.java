@@ -113,7 +113,7 @@ record Resemblance(Kind kind, List<String> keys) {
                 .toList();
         if (!named.isEmpty()) {
             return new Resemblance(
-                    PropertyNames.hasType(named.get(0), boolean.class) ? Kind.SWITCH : Kind.MISPLACED, named);
+                    PropertyNames.hasType(named.getFirst(), boolean.class) ? Kind.SWITCH : Kind.MISPLACED, named);
         }
         return words.stream().anyMatch(WORD_FOR_MEMBERS.asMatchPredicate())
                 ? new Resemblance(Kind.OF_MEMBERS, List.of("consenso.id", "consenso.members", "consenso.data"))
@@ -134,7 +134,7 @@ record Resemblance(Kind kind, List<String> keys) {
                 return i == 0 && isNoWord(word) ? as(Kind.MISSPELT, key) : doubtful(setting, i, key);
             } else if (word.equals(PREFIX) || word.equals("consensus")) {
                 Optional<String> key = PropertyNames.withLetters(setting.lettersFrom(i + 1));
-                return i == 1 && FOREIGN_ROOTS.contains(words.get(0))
+                return i == 1 && FOREIGN_ROOTS.contains(words.getFirst())
                         ? as(Kind.MISPLACED, key)
                         : doubtful(setting, i, key);
             }

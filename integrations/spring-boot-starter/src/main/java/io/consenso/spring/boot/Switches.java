@@ -65,7 +65,7 @@ public final class Switches {
             Environment environment = context.getEnvironment();
             return outcome(environment, "management.health.consenso.enabled")
                     .or(() -> outcome(environment, "management.health.defaults.enabled")
-                            .filter(any -> !isInHealthGroup(environment)))
+                            .filter(_ -> !isInHealthGroup(environment)))
                     .orElseGet(() -> ConditionOutcome.match("the health indicator of Consenso is not turned off"));
         }
 

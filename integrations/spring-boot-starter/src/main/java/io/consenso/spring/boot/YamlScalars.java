@@ -35,7 +35,7 @@ final class YamlScalars {
         for (Setting setting : settings) {
             String source = setting.source().getName();
             setting.boundKey()
-                    .filter(key -> deciding.computeIfAbsent(key, any -> source).equals(source))
+                    .filter(key -> deciding.computeIfAbsent(key, _ -> source).equals(source))
                     .ifPresent(key -> check(key, referredTo(setting, settings), doubts));
         }
     }
@@ -115,7 +115,7 @@ final class YamlScalars {
                     .map(line -> SCALAR.matcher(line.substring(line.offsetByCodePoints(0, place.getColumn()))))
                     .filter(Matcher::lookingAt)
                     .map(scalar -> scalar.group(1));
-        } catch (IOException | IllegalStateException e) {
+        } catch (IOException | IllegalStateException _) {
             // A resource that came as a stream cannot be read twice.
             return Optional.empty();
         }

@@ -105,7 +105,7 @@ class ActuatorTest {
                     assertThat(meters.get("consenso.clients").gauge().value()).isZero();
                 }
 
-                var unused = a.getBean(Replica.class).propose(Bytes.ofLong(-1));
+                var _ = a.getBean(Replica.class).propose(Bytes.ofLong(-1));
 
                 Apps.eventually(() -> assertThat(get(a, "/liveness")).startsWith("503"));
                 assertThat(get(a, "/consenso")).contains("DOWN", "the state is corrupt");

@@ -88,9 +88,7 @@ final class Apps implements AfterEachCallback {
         Throwable thrown = catchThrowable(() -> start(parts));
         assertThat(thrown).as("the failure of the start").isNotNull();
         FailureAnalysis analysis =
-                SpringFactoriesLoader.forDefaultResourceLocation()
-                        .load(FailureAnalyzer.class, (type, name, failure) -> {})
-                        .stream()
+                SpringFactoriesLoader.forDefaultResourceLocation().load(FailureAnalyzer.class, (_, _, _) -> {}).stream()
                         .filter(StartFailure.Analyzer.class::isInstance)
                         .findFirst()
                         .orElseThrow()
@@ -127,7 +125,7 @@ final class Apps implements AfterEachCallback {
     static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -45,7 +45,7 @@ class ArchivePropertiesTest {
                         "consenso.archive.interval=2s",
                         "consenso.archive.backlog-bytes-max=3GB"))
                 .containsKeys("tally", "orders")
-                .allSatisfy((name, options) -> {
+                .allSatisfy((_, options) -> {
                     assertThat(options.archive())
                             .contains(directory.resolve("archive").toString());
                     assertThat(options.archiveRetention()).isEqualTo(Duration.ofDays(30));
@@ -70,7 +70,7 @@ class ArchivePropertiesTest {
     void replicasInMemoryGetNone() {
         assertThat(options("consenso.local=true"))
                 .containsKeys("tally", "orders")
-                .allSatisfy((name, options) -> assertThat(options.archive()).isEmpty());
+                .allSatisfy((_, options) -> assertThat(options.archive()).isEmpty());
     }
 
     @Test

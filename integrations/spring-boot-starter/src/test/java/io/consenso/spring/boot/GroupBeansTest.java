@@ -103,7 +103,7 @@ class GroupBeansTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -340,7 +340,7 @@ class GroupBeansTest {
     void aStateMachineThatHangsDoesNotKeepTheApplicationFromStopping(CapturedOutput output) {
         var context = apps.start(Hanging.class, "consenso.shutdown-timeout=100ms");
         Hanging machine = context.getBean(Hanging.class);
-        var unused = context.getBean(Replica.class).propose(Bytes.ofLong(1));
+        var _ = context.getBean(Replica.class).propose(Bytes.ofLong(1));
         machine.entered.join();
 
         context.close();

@@ -46,7 +46,7 @@ class InMemoryConsensoTest {
 
         @Bean
         ReplicaCustomizer shortLog() {
-            return (group, replica, options) -> options.trailingEntries(0);
+            return (_, _, options) -> options.trailingEntries(0);
         }
     }
 

@@ -158,14 +158,14 @@ class MemberListsTest {
     private static PropertySource<?> yaml(byte[] bytes) throws IOException {
         return new YamlPropertySourceLoader()
                 .load("application.yml", new ByteArrayResource(bytes))
-                .get(0);
+                .getFirst();
     }
 
     private static PropertySource<?> properties(String text) throws IOException {
         ByteArrayResource file = new ByteArrayResource(text.getBytes(UTF_8));
         return new PropertiesPropertySourceLoader()
                 .load("application.properties", file)
-                .get(0);
+                .getFirst();
     }
 
     private static ConsensoProperties bind(PropertySource<?> source) {

@@ -162,12 +162,12 @@ class MemberTest {
             Apps.eventually(() -> assertThat(Apps.isReady(upgraded)).isTrue());
         }
 
-        assertThat(Apps.replica(all.get(0), "added")
+        assertThat(Apps.replica(all.getFirst(), "added")
                         .propose(Bytes.ofUtf8("hello"))
                         .join()
                         .toUtf8())
                 .isEqualTo("hello");
-        all.get(0).close();
+        all.getFirst().close();
         assertThat(Apps.add(apps.start(version1.apply("a")), 1)).isEqualTo(1);
     }
 
@@ -318,7 +318,7 @@ class MemberTest {
         // tag::customizer[]
         @Bean
         ReplicaCustomizer version2() {
-            return (group, replica, options) -> {
+            return (group, _, options) -> {
                 if (group.equals("tally")) {
                     options.version(2);
                 }

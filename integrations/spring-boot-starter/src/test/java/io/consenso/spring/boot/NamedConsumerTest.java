@@ -43,7 +43,7 @@ class NamedConsumerTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

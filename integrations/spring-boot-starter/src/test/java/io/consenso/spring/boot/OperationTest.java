@@ -121,7 +121,7 @@ class OperationTest {
     @Test
     void aMemberThatHasLostOneGroupIsNotReadyUntilItIsReplaced() throws IOException {
         var all = startAll(this::fixed);
-        Apps.add(all.get(0), 5);
+        Apps.add(all.getFirst(), 5);
         all.get(2).close();
         // As consenso repair does.
         try (Storage storage = RocksStorage.at(directory.resolve("c")).open(PeerId.of("c"))) {
@@ -134,7 +134,7 @@ class OperationTest {
                 .allMatch(group -> Apps.replica(c, group).health().isReady()));
         assertThat(Apps.isReady(c)).isFalse();
         Apps.eventually(
-                () -> assertThat(Apps.replica(all.get(0), "tally").admin().replaceStorage(PeerId.of("c")))
+                () -> assertThat(Apps.replica(all.getFirst(), "tally").admin().replaceStorage(PeerId.of("c")))
                         .succeedsWithin(PATIENCE));
         Apps.eventually(() -> assertThat(Apps.isReady(c)).isTrue());
         assertThat(Apps.add(c, 1)).isEqualTo(6);
@@ -145,13 +145,14 @@ class OperationTest {
         var all = startAll(this::fixed);
         all.get(2).close();
         FileSystemUtils.deleteRecursively(directory.resolve("c"));
-        Apps.add(all.get(0), 5);
+        Apps.add(all.getFirst(), 5);
         var c = apps.start(fixed("c"));
         assertThat(Apps.isReady(c)).isFalse();
 
         for (String group : List.of("coordination", "shedlock", "tally")) {
-            Apps.eventually(() -> assertThat(Apps.replica(all.get(0), group).admin().replaceStorage(PeerId.of("c")))
-                    .succeedsWithin(PATIENCE));
+            Apps.eventually(
+                    () -> assertThat(Apps.replica(all.getFirst(), group).admin().replaceStorage(PeerId.of("c")))
+                            .succeedsWithin(PATIENCE));
         }
 
         Apps.eventually(() -> assertThat(Apps.isReady(c)).isTrue());
@@ -175,7 +176,7 @@ class OperationTest {
     @Test
     void theBackupOfOneGroupIsRestoredBesideEmptyLocks() throws IOException {
         var before = startAll(this::steered);
-        Apps.add(before.get(0), 5);
+        Apps.add(before.getFirst(), 5);
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         try (var client = client()) {
             client.getBean("consenso.tally.calls", Client.class)

@@ -34,8 +34,8 @@ class PartitionDetailsTest {
                     .partitions(2)
                     .copies(1)
                     .engine(Raft.engine())
-                    .stateMachine(partition -> new RegisterMachine())
-                    .start(Node.start(process.transport(), self -> storage, process.host()), () -> Map.copyOf(wanted));
+                    .stateMachine(_ -> new RegisterMachine())
+                    .start(Node.start(process.transport(), _ -> storage, process.host()), () -> Map.copyOf(wanted));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -49,7 +49,7 @@ class PartitionDetailsTest {
             List<Partitions> started = new ArrayList<>();
             process.run(() -> started.add(start(process)));
             simulation.run(PAUSE);
-            Partitions orders = started.get(0);
+            Partitions orders = started.getFirst();
             var reply = process.call(() -> orders.of("key").propose(Bytes.EMPTY));
             simulation.run(PAUSE);
             assertThat(reply).isDone();
@@ -67,7 +67,7 @@ class PartitionDetailsTest {
 
             assertThat(PartitionSets.details(orders)).doesNotContainKey("holds");
             process.disk().stall(PAUSE);
-            var unused = process.call(() -> orders.of("key").propose(Bytes.EMPTY));
+            var _ = process.call(() -> orders.of("key").propose(Bytes.EMPTY));
             simulation.run(Duration.ofMillis(1_500));
             assertThat(PartitionSets.details(orders).get("holds")).asString().contains("a write to the disk");
         }

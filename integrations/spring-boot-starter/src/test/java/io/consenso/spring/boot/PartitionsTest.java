@@ -50,7 +50,7 @@ class PartitionsTest {
         // tag::factory[]
         @Bean
         Partitions.StateMachineFactory orders() {
-            return partition -> new Tally();
+            return _ -> new Tally();
         }
         // end::factory[]
     }
@@ -60,7 +60,7 @@ class PartitionsTest {
         @Bean
         @ReplicatedGroup("carts")
         Partitions.StateMachineFactory factory() {
-            return partition -> new Tally();
+            return _ -> new Tally();
         }
 
         @Bean
@@ -87,7 +87,7 @@ class PartitionsTest {
     static class ReturnsABean {
         @Bean
         Partitions.StateMachineFactory orders(Tally tally) {
-            return partition -> tally;
+            return _ -> tally;
         }
     }
 
@@ -96,7 +96,7 @@ class PartitionsTest {
         @Bean
         Partitions.StateMachineFactory orders() {
             Tally tally = new Tally();
-            return partition -> tally;
+            return _ -> tally;
         }
     }
 
@@ -104,7 +104,7 @@ class PartitionsTest {
     static class Failing {
         @Bean
         Partitions.StateMachineFactory orders() {
-            return partition -> {
+            return _ -> {
                 throw new IOException("no price list");
             };
         }
@@ -114,7 +114,7 @@ class PartitionsTest {
     static class NeedsItself {
         @Bean
         Partitions.StateMachineFactory orders(PartitionCalls calls) {
-            return partition -> new Tally();
+            return _ -> new Tally();
         }
     }
 
@@ -122,7 +122,7 @@ class PartitionsTest {
     static class Misnamed {
         @Bean("shop.orders")
         Partitions.StateMachineFactory orders() {
-            return partition -> new Tally();
+            return _ -> new Tally();
         }
     }
 
@@ -179,7 +179,7 @@ class PartitionsTest {
         assertThat(carts.of("customer-7").propose(Bytes.ofLong(3)).join()).isEqualTo(Bytes.ofLong(3));
         assertThat(Apps.add(app, 4)).isEqualTo(4);
         assertThat(List.of(orders.count(), carts.count())).containsExactly(4, 2);
-        assertThat(orders.placement().join().nodes().get(0).zone()).contains("x");
+        assertThat(orders.placement().join().nodes().getFirst().zone()).contains("x");
         assertThat(report(app).details().get("groups").toString())
                 .contains("tally")
                 .doesNotContain("orders");
@@ -290,7 +290,7 @@ class PartitionsTest {
         Files.move(Files.writeString(directory.resolve("next"), two), list, REPLACE_EXISTING);
         members.get(2).close();
 
-        assertThat(members.get(0).getBean(Partitions.class).replicas()).hasSize(4);
+        assertThat(members.getFirst().getBean(Partitions.class).replicas()).hasSize(4);
         addToAll(client, 3);
         client.close();
     }
@@ -382,7 +382,7 @@ class PartitionsTest {
                 .map(id -> apps.start(service, Apps.member(id, list, directory)))
                 .toList();
         Apps.eventually(() -> assertThat(all).allMatch(Apps::isReady));
-        Apps.add(all.get(0), 5);
+        Apps.add(all.getFirst(), 5);
         all.get(2).close();
 
         var emptied = apps.start(service, Apps.member("c", list, directory.resolve("new")));
@@ -391,7 +391,7 @@ class PartitionsTest {
                 assertThat(emptied.getBean(Partitions.class).health().isReady()).isTrue());
         assertThat(Apps.isReady(emptied)).isFalse();
         Apps.eventually(
-                () -> assertThat(Apps.replica(all.get(0), "tally").admin().replaceStorage(PeerId.of("c")))
+                () -> assertThat(Apps.replica(all.getFirst(), "tally").admin().replaceStorage(PeerId.of("c")))
                         .succeedsWithin(Duration.ofMinutes(1)));
         Apps.eventually(() -> assertThat(Apps.isReady(emptied)).isTrue());
     }

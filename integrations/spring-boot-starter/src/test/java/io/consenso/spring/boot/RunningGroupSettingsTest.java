@@ -111,7 +111,7 @@ class RunningGroupSettingsTest {
         String text = Character.toString(0xFEFF) + "consenso:\r\n  replica.pending-max: 10.000 # enough\r\n";
         PropertySource<?> file = new YamlPropertySourceLoader()
                 .load("file", new ByteArrayResource(text.getBytes(Charset.forName(charset))))
-                .get(0);
+                .getFirst();
 
         assertThatThrownBy(() -> bind(file, alone(empty))).hasMessageContaining("is 10.000");
         assertThat(bind(file, alone(used)).replica().pendingMax()).isEqualTo(10);
@@ -209,8 +209,7 @@ class RunningGroupSettingsTest {
     void aMemberKeepsItsDataWithSettingsThatHaveNoEffect(CapturedOutput log) {
         List<String> member =
                 List.of("consenso.id=a", "consenso.data=" + empty, "consenso.autopilot.members=a=" + Apps.address());
-        List<Object> doubtful = List.of(
-                yaml("consenso.cluster: 1.10"), "consenso.form-without=c");
+        List<Object> doubtful = List.of(yaml("consenso.cluster: 1.10"), "consenso.form-without=c");
         assertThat(apps.failure(Tally.class, member, "consenso.form-without=c")).contains("has no effect");
         try (var before = apps.start(Tally.class, member, "consenso.cluster=1.1")) {
             Apps.add(before, 5);

@@ -36,7 +36,7 @@ final class Settings {
     private static PropertySource<?> load(PropertySourceLoader loader, String text) {
         try {
             return loader.load(text, new ByteArrayResource(text.getBytes(UTF_8)))
-                    .get(0);
+                    .getFirst();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

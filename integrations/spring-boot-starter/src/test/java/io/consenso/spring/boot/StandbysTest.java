@@ -62,7 +62,7 @@ class StandbysTest {
                 .isNotNull();
         assertThat(second.getBean(Node.class).groups())
                 .containsOnlyKeys("tally", "coordination")
-                .allSatisfy((group, replica) ->
+                .allSatisfy((_, replica) ->
                         assertThat(replica.status().membership().learners()).containsExactly(PeerId.of("d")));
     }
 

@@ -121,7 +121,7 @@ class StartAndStopTest {
         @Override
         public void onRole(Role role, long epoch) {
             if (role == Role.LEADER) {
-                var unused = tally.propose(1L).thenAccept(reply::complete);
+                var _ = tally.propose(1L).thenAccept(reply::complete);
             }
         }
     }

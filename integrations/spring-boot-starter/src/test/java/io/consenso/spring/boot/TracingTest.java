@@ -59,7 +59,7 @@ class TracingTest {
 
         @Bean
         ObservationRegistry registry(SdkTracerProvider sdk) {
-            var tracer = new OtelTracer(sdk.get("test"), new OtelCurrentTraceContext(), event -> {});
+            var tracer = new OtelTracer(sdk.get("test"), new OtelCurrentTraceContext(), _ -> {});
             var registry = ObservationRegistry.create();
             registry.observationConfig().observationHandler(new DefaultTracingObservationHandler(tracer));
             return registry;
@@ -117,7 +117,7 @@ class TracingTest {
                         .isEqualTo(spans.subList(2, 4));
                 assertThat(spans.get(3)
                                 .getEvents()
-                                .get(0)
+                                .getFirst()
                                 .getAttributes()
                                 .get(AttributeKey.stringKey("exception.type")))
                         .endsWith("NotSupported");

@@ -27,12 +27,12 @@ class VersionPropertiesTest {
 
         @Bean
         ReplicaCustomizer ofGroups() {
-            return (group, replica, options) -> note(group, options.build());
+            return (group, _, options) -> note(group, options.build());
         }
 
         @Bean
         PartitionsCustomizer ofPartitions() {
-            return (name, partitions, options) -> note(name, options.build());
+            return (name, _, options) -> note(name, options.build());
         }
     }
 

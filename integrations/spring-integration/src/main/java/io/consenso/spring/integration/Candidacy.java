@@ -105,7 +105,7 @@ final class Candidacy {
     }
 
     private static void clearInterrupt() {
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
     }
 
     @Nullable
@@ -172,7 +172,7 @@ final class Candidacy {
         }
 
         private boolean awaitElection() {
-            latch.listen(leader -> latch.leadership().ifPresent(this::won));
+            latch.listen(_ -> latch.leadership().ifPresent(this::won));
             latch.campaign();
             CompletableFuture.anyOf(elected, over).join();
             return isLeader();
@@ -180,7 +180,7 @@ final class Candidacy {
 
         private void won(Grant grant) {
             if (elected.complete(grant)) {
-                var unused = grant.lost().thenRun(() -> {
+                var _ = grant.lost().thenRun(() -> {
                     lost.complete(null);
                     end();
                     latch.close();

@@ -151,13 +151,13 @@ public final class ConsensoLock implements Lock {
             return failed(e.getCause());
         } catch (InterruptedException e) {
             request.cancel(false);
-            var unused = request.thenApply(grantOf).thenAccept(grant -> grant.ifPresent(ConsensoLock::release));
+            var _ = request.thenApply(grantOf).thenAccept(grant -> grant.ifPresent(ConsensoLock::release));
             throw e;
         }
     }
 
     private static void release(Grant grant) {
-        var unused = grant.release();
+        var _ = grant.release();
     }
 
     private Optional<Grant> result(CompletableFuture<Optional<Grant>> request) {

@@ -32,7 +32,7 @@ record LeaderCallbacks(
         try {
             candidate.onGranted(context);
             return true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             return false;
         } catch (Throwable e) {
             LOG.warn("Candidate.onGranted failed, so this process gives up the role {}", quotedRole(), e);
@@ -60,7 +60,7 @@ record LeaderCallbacks(
     private boolean mayRunEndpoints(SmartLifecycleRoleController controller) {
         try {
             return !controller.noEndpointsRunning(role);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // It fails for endpoints with equal names.
             return true;
         }

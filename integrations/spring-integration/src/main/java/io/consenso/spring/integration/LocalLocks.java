@@ -27,7 +27,7 @@ final class LocalLocks {
 
     /** Returns the entry, which stays until each call has its {@link #leave}. */
     synchronized Local enter(String name) {
-        Local local = byName.computeIfAbsent(name, unused -> new Local());
+        Local local = byName.computeIfAbsent(name, _ -> new Local());
         local.uses++;
         return local;
     }

@@ -129,7 +129,7 @@ final class TermCalls {
 
     private synchronized void leaveStage() {
         stage = Stage.ELSEWHERE;
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
     }
 
     private synchronized void interruptIn(Stage interruptible) {

@@ -117,10 +117,10 @@ class BlockedRoleTest extends OnRealGroup {
 
     @Test
     void aListenerThatWorksIsInterrupted() throws InterruptedException {
-        start(event -> {}, on(OnGrantedEvent.class, () -> {
+        start(_ -> {}, on(OnGrantedEvent.class, () -> {
             try {
                 new CountDownLatch(1).await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 calls.add("interrupted");
             }
         }));
@@ -133,11 +133,11 @@ class BlockedRoleTest extends OnRealGroup {
     @Test
     @Tag("long") // the listener must finish within five real seconds
     void aListenerMayFinishWhenTheRoleIsGivenUp() throws InterruptedException {
-        start(event -> {}, on(OnGrantedEvent.class, () -> {
+        start(_ -> {}, on(OnGrantedEvent.class, () -> {
             context.getBean(ConsensoLeaderInitiator.class).getContext().yield();
             try {
                 calls.add(new CountDownLatch(1).await(1, TimeUnit.SECONDS) ? "released" : "finished");
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 calls.add("interrupted");
             }
         }));
@@ -170,7 +170,7 @@ class BlockedRoleTest extends OnRealGroup {
 
     @Test
     void aCandidateThatIgnoresItsInterruptIsRevokedAtOnceAndAgainWhenItReturns() throws InterruptedException {
-        start(new ConsensoLeaderInitiator(coordination, new HangingCandidate()), event -> {}, event -> {});
+        start(new ConsensoLeaderInitiator(coordination, new HangingCandidate()), _ -> {}, _ -> {});
         await(() -> calls.contains("granted"));
         coordination.close();
         await(() -> !endpoint.isRunning() && calls.size() == 4);

@@ -31,7 +31,7 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
     private static final class Recorder extends AbstractCandidate {
         final List<String> calls = new CopyOnWriteArrayList<>();
         final ConsensoLeaderInitiator initiator;
-        volatile Callback whenGranted = context -> {};
+        volatile Callback whenGranted = _ -> {};
         volatile Runnable whenRevoked = () -> {};
         volatile Runnable whenPublished = () -> {};
         volatile Context latest;
@@ -169,8 +169,8 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
         Recorder first = candidate(group.memberWithShortLease(leader));
         Recorder second = candidate(group.member((leader + 1) % 3));
         CompletableFuture<Boolean> wereTwoLeaders = new CompletableFuture<>();
-        first.whenGranted = context -> new CountDownLatch(1).await();
-        second.whenGranted = context -> wereTwoLeaders.complete(first.latest.isLeader());
+        first.whenGranted = _ -> new CountDownLatch(1).await();
+        second.whenGranted = _ -> wereTwoLeaders.complete(first.latest.isLeader());
         first.startAndLead();
         second.initiator.start();
         // A lease of the same length begins later, and ends because it is not renewed.
@@ -227,8 +227,8 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
         };
         first.whenRevoked = failure;
         first.whenPublished = failure;
-        first.whenGranted = context -> {
-            first.whenGranted = again -> {};
+        first.whenGranted = _ -> {
+            first.whenGranted = _ -> {};
             failure.run();
         };
         first.initiator.start();
@@ -249,8 +249,8 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
     @Test
     void aCallbackMayRestartItsInitiator() throws Exception {
         Recorder first = candidate(group.member(0));
-        first.whenGranted = context -> {
-            first.whenGranted = again -> {};
+        first.whenGranted = _ -> {
+            first.whenGranted = _ -> {};
             first.initiator.stop();
             first.initiator.start();
         };

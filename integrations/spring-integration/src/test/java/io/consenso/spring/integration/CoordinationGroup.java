@@ -80,7 +80,7 @@ final class CoordinationGroup extends RealGroup<CoordinationMachine> {
                         QueueQuery.newBuilder().setKind(QueueKind.LEADER_LATCH).setName(role))
                 .build();
         Bytes reply = replicas()
-                .get(0)
+                .getFirst()
                 .query(Bytes.wrap(query.toByteArray()), ReadMode.LINEARIZABLE)
                 .join();
         try {

@@ -132,7 +132,7 @@ class SpringIntegrationUsersTest extends OnRealGroup {
         List<Boolean> wasHeld = new ArrayList<>();
         IntegrationFlow flow = steps -> steps.handle(
                 Object.class,
-                (payload, headers) -> {
+                (_, _) -> {
                     wasHeld.add(locks.obtain("report").isHeldByCurrentThread());
                     return null;
                 },
@@ -147,7 +147,7 @@ class SpringIntegrationUsersTest extends OnRealGroup {
         input.send(message);
         writeReport(
                 new ConsensoLockRegistry(group.member(1)),
-                token -> assertThatThrownBy(() -> input.send(message)).hasStackTraceContaining("not acquired in time"));
+                _ -> assertThatThrownBy(() -> input.send(message)).hasStackTraceContaining("not acquired in time"));
         assertThat(wasHeld).containsExactly(true);
     }
 
@@ -205,7 +205,7 @@ class SpringIntegrationUsersTest extends OnRealGroup {
     private AnnotationConfigApplicationContext importer(int member) {
         IntegrationFlow flow = steps -> steps.handle(
                 Object.class,
-                (payload, headers) -> null,
+                (_, _) -> null,
                 endpoint -> endpoint.role("import").autoStartup(false));
         return start(context -> {
             context.registerBean(Coordination.class, () -> group.member(member));

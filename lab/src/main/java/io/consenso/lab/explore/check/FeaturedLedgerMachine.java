@@ -62,7 +62,7 @@ public final class FeaturedLedgerMachine extends LedgerMachine implements DiskSt
     @Override
     public StateView view(long index) {
         Bytes reply = query(Bytes.EMPTY);
-        return query -> reply;
+        return _ -> reply;
     }
 
     @Override

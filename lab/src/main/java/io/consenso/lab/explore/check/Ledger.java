@@ -35,8 +35,8 @@ public final class Ledger {
 
     /** Checks a command that a replica has applied, or that is the last one in a snapshot that it has restored. */
     void applied(PeerId peer, long position, long command) {
-        long known = commandAt.computeIfAbsent(position, first -> command);
-        long first = positionOf.computeIfAbsent(command, once -> position);
+        long known = commandAt.computeIfAbsent(position, _ -> command);
+        long first = positionOf.computeIfAbsent(command, _ -> position);
         if (known != command) {
             violate(
                     Violation.Promise.DURABILITY,
@@ -116,6 +116,6 @@ public final class Ledger {
      * replica applies the command again after a recovery, because it must then give the same reply.
      */
     public int historyOfReply(long command, int history) {
-        return Math.min(history, firstHistories.computeIfAbsent(command, first -> history));
+        return Math.min(history, firstHistories.computeIfAbsent(command, _ -> history));
     }
 }

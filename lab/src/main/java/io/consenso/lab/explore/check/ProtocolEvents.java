@@ -152,7 +152,7 @@ public final class ProtocolEvents {
             if (members.index() > now.commitIndex() && now.role() == Role.LEADER) {
                 uncommitted.stream()
                         .filter(earlier -> earlier.index() <= now.commitIndex())
-                        .reduce((first, second) -> second)
+                        .reduce((_, second) -> second)
                         .ifPresent(earlier -> commit(earlier, found));
             }
             commitIndex = now.commitIndex();

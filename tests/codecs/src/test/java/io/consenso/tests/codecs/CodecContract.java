@@ -141,7 +141,7 @@ abstract class CodecContract {
         T value;
         try {
             value = codec.decode(input);
-        } catch (CodecException refused) {
+        } catch (CodecException _) {
             return;
         }
         Bytes stored = codec.encode(value);

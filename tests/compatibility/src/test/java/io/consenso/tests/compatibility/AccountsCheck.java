@@ -16,7 +16,7 @@ final class AccountsCheck {
 
     static void check(Path sample, Expected expected) throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(group -> new KeyedLedger());
+            nodes.startAndCheck(_ -> new KeyedLedger());
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkStatements(replica, expected);
             Waiting.get(replica.typed(Ledger.SCHEMA).propose(new Ledger.Open("today", 1)));
@@ -25,7 +25,7 @@ final class AccountsCheck {
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             // Unless the sample has keys, the state machine without them can take over again.
-            nodes.start(group -> expected.find("keyed").isPresent() ? new KeyedLedger() : new Ledger());
+            nodes.start(_ -> expected.find("keyed").isPresent() ? new KeyedLedger() : new Ledger());
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkStatements(replica, expected);
             assertThat(statement(replica, "today").cents()).isEqualTo(1);

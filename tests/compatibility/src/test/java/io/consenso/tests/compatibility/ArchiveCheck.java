@@ -52,7 +52,7 @@ final class ArchiveCheck {
     private static void checkAlone(Path sample, Expected expected, String id) throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             nodes.keepOnly(id);
-            nodes.start(group -> new Fees());
+            nodes.start(_ -> new Fees());
             FeesCheck.checkParked(nodes, id);
         }
     }

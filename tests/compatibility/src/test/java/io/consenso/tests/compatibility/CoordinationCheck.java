@@ -48,7 +48,7 @@ final class CoordinationCheck {
 
     void check() throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(group -> new CoordinationMachine());
+            nodes.startAndCheck(_ -> new CoordinationMachine());
             checkQueues(nodes, queue -> expected.text("queue/" + queue));
             for (String group : groups) {
                 Waiting.get(nodes.replica("a", group).checkpoint());
@@ -57,13 +57,13 @@ final class CoordinationCheck {
         }
         // The node a restores a snapshot of today, in which the old clients still hold their locks.
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.start(group -> new CoordinationMachine());
+            nodes.start(_ -> new CoordinationMachine());
             checkQueues(nodes, queue -> expected.text("queue/" + queue));
             takeOver(nodes);
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.start(group -> new CoordinationMachine());
-            checkQueues(nodes, queue -> "[]");
+            nodes.start(_ -> new CoordinationMachine());
+            checkQueues(nodes, _ -> "[]");
             for (String group : groups) {
                 for (String id : nodes.members()) {
                     try (Coordination client = client(nodes, id, group, LONG_LEASE)) {

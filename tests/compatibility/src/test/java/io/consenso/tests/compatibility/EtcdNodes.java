@@ -108,7 +108,7 @@ final class EtcdNodes implements AutoCloseable {
 
     private LocalProcess launch(List<String> command) throws IOException {
         var process =
-                new LocalProcess(command.get(0), command, Files.createTempFile(sample.getParent(), "etcd", ".log"));
+                new LocalProcess(command.getFirst(), command, Files.createTempFile(sample.getParent(), "etcd", ".log"));
         process.start();
         processes.add(process);
         return process;

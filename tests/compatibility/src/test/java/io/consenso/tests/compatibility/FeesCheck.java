@@ -23,7 +23,7 @@ final class FeesCheck {
     static void check(Path sample, Expected expected) throws Exception {
         checkTimerManifest(sample, expected);
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(group -> new Fees());
+            nodes.startAndCheck(_ -> new Fees());
             Waiting.get(nodes.replica("a", Fees.GROUP).typed(Fees.SCHEMA).propose(new Fees.SetRate("7")));
             SampleNodes.requireNewestLibrary(nodes.replica("a", Fees.GROUP));
             for (String id : nodes.members()) {
@@ -32,12 +32,12 @@ final class FeesCheck {
         }
         // Without the stored manifest, the wrong codec would only cause a warning.
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            assertThatThrownBy(() -> nodes.start(group -> new Fees(Table.of("fees", Codec.UTF8, Codec.LONG))))
+            assertThatThrownBy(() -> nodes.start(_ -> new Fees(Table.of("fees", Codec.UTF8, Codec.LONG))))
                     .hasStackTraceContaining("the codec json");
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             nodes.declareVersion(SampleNodes.VERSION + 1);
-            nodes.start(group -> new Fees());
+            nodes.start(_ -> new Fees());
             for (String id : nodes.members()) {
                 Replica replica = nodes.replica(id, Fees.GROUP);
                 Waiting.until(
@@ -49,7 +49,7 @@ final class FeesCheck {
     /** Below library version 5, a timer that cannot decode a row is dropped, and the JSON of a fee omits its 0. */
     static void checkOldTimer(Path sample, Expected expected) throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(group -> new Fees());
+            nodes.startAndCheck(_ -> new Fees());
             for (String id : nodes.members()) {
                 Replica replica = nodes.replica(id, Fees.GROUP);
                 assertThat(fees(replica)).as("the fees on %s", id).isEqualTo(expected.text("fees"));

@@ -126,7 +126,7 @@ final class KeyValueCheck {
         for (int port : ports.subList(0, ids.size())) {
             try (Jedis node = connect(port)) {
                 count += node.dbSize();
-            } catch (JedisDataException noLeaderYet) {
+            } catch (JedisDataException _) {
                 return -1;
             }
         }
@@ -136,7 +136,7 @@ final class KeyValueCheck {
     private static boolean answers(Jedis node) {
         try {
             return node.dbSize() >= 0;
-        } catch (JedisDataException noLeaderYet) {
+        } catch (JedisDataException _) {
             return false;
         }
     }

@@ -31,7 +31,7 @@ class LockExampleTest {
     void continuesTheTokensOfFormat1() throws Exception {
         continuesTheTokens(
                 "0.1",
-                "--peers=a=" + LocalCluster.freePorts(1).get(0),
+                "--peers=a=" + LocalCluster.freePorts(1).getFirst(),
                 "--data=" + data.resolve("a"),
                 "--file=" + data.resolve(LockService.FILE),
                 "--lease-ms=2000",
@@ -41,7 +41,7 @@ class LockExampleTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8"})
     void continuesTheTokensOfFormat2(String release) throws Exception {
-        String address = "127.0.0.1:" + LocalCluster.freePorts(1).get(0);
+        String address = "127.0.0.1:" + LocalCluster.freePorts(1).getFirst();
         continuesTheTokens(release, "--peers=a=" + address, "--listen=" + address, "--data=" + data);
     }
 

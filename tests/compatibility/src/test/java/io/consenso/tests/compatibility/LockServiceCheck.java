@@ -17,12 +17,12 @@ final class LockServiceCheck {
     static void check(Path sample, Expected expected) throws Exception {
         long first;
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(group -> new CoordinationMachine());
+            nodes.startAndCheck(_ -> new CoordinationMachine());
             first = takeTurn(nodes, expected.text("groups"));
             assertThat(first).as("the first new token").isGreaterThan(expected.number("last token"));
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.start(group -> new CoordinationMachine());
+            nodes.start(_ -> new CoordinationMachine());
             assertThat(takeTurn(nodes, expected.text("groups")))
                     .as("the token after a restart")
                     .isGreaterThan(first);

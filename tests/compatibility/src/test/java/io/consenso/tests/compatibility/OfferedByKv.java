@@ -89,7 +89,7 @@ final class OfferedByKv {
     private static boolean isFree(int port) {
         try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return probe.isBound();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -109,7 +109,7 @@ final class OfferedByKv {
     private void addRedis(int port) {
         try (Jedis jedis = new Jedis("127.0.0.1", port, TIMEOUT_MILLIS)) {
             for (Object command : (List<?>) jedis.sendCommand(Protocol.Command.COMMAND)) {
-                lines.add("redis " + new String((byte[]) ((List<?>) command).get(0), UTF_8));
+                lines.add("redis " + new String((byte[]) ((List<?>) command).getFirst(), UTF_8));
             }
             // An empty store has no keyspace.
             jedis.set("key", "value");
@@ -157,7 +157,7 @@ final class OfferedByKv {
         http.setReadTimeout(TIMEOUT_MILLIS);
         try {
             return ANSWERS.contains(http.getResponseCode()) ? Optional.of(http) : Optional.empty();
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return Optional.empty();
         }
     }

@@ -154,8 +154,7 @@ final class ParcelsCheck {
             nodes.replica(id, group).consume(ParcelValues.CONSUMER, event -> handled.add(ParcelValues.line(event)));
         }
         Waiting.until(
-                "the consumer of group " + group + " has the last event",
-                () -> handled.contains(unhandled.get(unhandled.size() - 1)));
+                "the consumer of group " + group + " has the last event", () -> handled.contains(unhandled.getLast()));
         // A new leader repeats events.
         assertThat(handled.stream().distinct())
                 .as("the events that the consumer of group %s gets", group)

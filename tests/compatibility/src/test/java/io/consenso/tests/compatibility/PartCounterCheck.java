@@ -16,7 +16,7 @@ final class PartCounterCheck {
 
     static void check(Path sample, Expected expected) throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(group -> new PartCounter(0));
+            nodes.startAndCheck(_ -> new PartCounter(0));
             assertThat(nodes.members()).containsExactly("a", "b");
             for (String id : nodes.members()) {
                 Replica replica = nodes.replica(id, PartCounter.GROUP);

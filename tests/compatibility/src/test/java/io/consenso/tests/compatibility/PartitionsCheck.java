@@ -88,7 +88,7 @@ final class PartitionsCheck {
                 for (Replica copy : copies) {
                     ParcelsCheck.checkReplica(copy, expected);
                 }
-                written.put(partition.group(), ParcelsCheck.write(copies.get(0)));
+                written.put(partition.group(), ParcelsCheck.write(copies.getFirst()));
             }
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
@@ -104,7 +104,7 @@ final class PartitionsCheck {
     }
 
     private static Map<String, Partitions> start(SampleNodes nodes) throws Exception {
-        return nodes.startPartitions(number -> Parcels.of(Parcels.GROUP, Parcels.Build.CORRECT));
+        return nodes.startPartitions(_ -> Parcels.of(Parcels.GROUP, Parcels.Build.CORRECT));
     }
 
     private static void checkKeys(Partitions partitions, Expected expected) {

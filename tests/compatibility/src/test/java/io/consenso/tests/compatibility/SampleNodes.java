@@ -165,7 +165,7 @@ final class SampleNodes implements AutoCloseable {
         Set<PeerId> peers = peers(knowsOnlyItself ? List.of(id) : founders);
         Storage storage = StorageCheck.open(sample, expected, id);
         storages.put(id, storage);
-        nodes.push(Node.start(network.transport(PeerId.of(id), address(id), peers), self -> storage));
+        nodes.push(Node.start(network.transport(PeerId.of(id), address(id), peers), _ -> storage));
         return nodes.getFirst();
     }
 

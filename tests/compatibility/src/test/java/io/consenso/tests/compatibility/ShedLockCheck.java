@@ -20,7 +20,7 @@ final class ShedLockCheck {
 
     static void check(Path sample, Expected expected) throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(group -> new ShedLockMachine());
+            nodes.startAndCheck(_ -> new ShedLockMachine());
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkLocks(replica, expected);
             assertThat(acquires(replica, "today")).as("a new lock is granted").isTrue();
@@ -28,7 +28,7 @@ final class ShedLockCheck {
             Waiting.get(replica.checkpoint());
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.start(group -> new ShedLockMachine());
+            nodes.start(_ -> new ShedLockMachine());
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkLocks(replica, expected);
             assertThat(acquires(replica, "today"))

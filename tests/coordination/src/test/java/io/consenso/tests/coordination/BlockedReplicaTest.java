@@ -142,7 +142,7 @@ class BlockedReplicaTest {
     void callbacksThatQueryAgainAndAgainCostNoGrant() {
         start(new Mixed());
         Grant held = lockOnReplica();
-        process.run(() -> IntStream.range(0, 8).forEach(i -> queryForEver()));
+        process.run(() -> IntStream.range(0, 8).forEach(_ -> queryForEver()));
         assertIsKept(held);
         assertThat(begun).isGreaterThan(1_000);
     }
@@ -157,7 +157,7 @@ class BlockedReplicaTest {
     }
 
     private void queryForEver() {
-        var unused = replica.query(SLOW, ReadMode.LOCAL).thenRun(() -> {
+        var _ = replica.query(SLOW, ReadMode.LOCAL).thenRun(() -> {
             begun++;
             queryForEver();
         });
@@ -216,7 +216,7 @@ class BlockedReplicaTest {
             int first = 2 * round;
             process.run(() ->
                     replica.batch(() -> IntStream.range(first, first + 2).forEach(i -> {
-                        var unused = replica.propose(OWN).thenRun(() -> {
+                        var _ = replica.propose(OWN).thenRun(() -> {
                             if (isAloneFor(Duration.ofMillis(30))) {
                                 order.add(i);
                             }
@@ -231,7 +231,7 @@ class BlockedReplicaTest {
     void aReplicaWithoutLeasesAppliesNothingWhileACallbackRuns() {
         start(new Mixed());
         CompletableFuture<Boolean> wasAlone =
-                process.call(() -> replica.propose(OWN).thenApply(reply -> isAloneFor(Duration.ofSeconds(3))));
+                process.call(() -> replica.propose(OWN).thenApply(_ -> isAloneFor(Duration.ofSeconds(3))));
         assertThat(cluster.await(wasAlone, LIMIT)).isTrue();
     }
 
@@ -246,18 +246,18 @@ class BlockedReplicaTest {
     /** Proposes a command, takes this long, and returns whether no command or other callback has run meanwhile. */
     private boolean isAloneFor(Duration time) {
         int before = applied + ++begun;
-        var unused = replica.propose(OWN);
+        var _ = replica.propose(OWN);
         process.takes(time);
         return applied + begun == before;
     }
 
     private void start(StateMachine state) {
-        start(state, peer -> new ReplicaListener() {});
+        start(state, _ -> new ReplicaListener() {});
     }
 
     private void start(StateMachine state, Function<PeerId, ReplicaListener> listeners) {
         cluster = SimulatedCluster.<StateMachine>ofEach(
-                        simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, peer -> state)
+                        simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, _ -> state)
                 .options(options.build());
         cluster.listener(listeners);
         cluster.start();
@@ -301,8 +301,8 @@ class BlockedReplicaTest {
     }
 
     private void submit(int count, Supplier<CompletableFuture<?>> call, Duration eachCallback) {
-        process.run(() -> IntStream.range(0, count).forEach(i -> {
-            var unused = call.get().whenComplete((reply, failure) -> {
+        process.run(() -> IntStream.range(0, count).forEach(_ -> {
+            var _ = call.get().whenComplete((_, _) -> {
                 begun++;
                 process.takes(eachCallback);
             });

@@ -93,7 +93,7 @@ class BlockedViewsTest {
     void aRenewalThatBlocksEndsTheGrantOfARemoteClientBeforeTheNextBegins() {
         Grant held = cluster.await(acquireRemotely(), LIMIT);
         doAllBlock = true;
-        CompletableFuture<Boolean> wasHeldTwice = acquireOnMember().thenApply(next -> held.isHeld());
+        CompletableFuture<Boolean> wasHeldTwice = acquireOnMember().thenApply(_ -> held.isHeld());
         assertThat(cluster.await(wasHeldTwice, LIMIT)).isFalse();
         simulation.run(Duration.ofMillis(10));
         assertThat(held.lost()).isDone();
@@ -122,8 +122,8 @@ class BlockedViewsTest {
     }
 
     private void queryOnAllLanes(Bytes query) {
-        member.run(() -> IntStream.range(0, LANES).forEach(i -> {
-            var unused = replica.query(query).whenComplete((reply, failure) -> block());
+        member.run(() -> IntStream.range(0, LANES).forEach(_ -> {
+            var _ = replica.query(query).whenComplete((_, _) -> block());
         }));
         assertThat(simulation.runUntil(() -> blocked == LANES, LIMIT)).isTrue();
     }

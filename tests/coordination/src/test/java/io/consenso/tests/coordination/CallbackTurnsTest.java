@@ -89,12 +89,12 @@ class CallbackTurnsTest {
         start();
         laneStart = ofHours(1);
         process.run(() -> {
-            var unused = propose();
+            var _ = propose();
         });
         simulation.run(ofMillis(50));
         long before = replica.status().appliedIndex();
         process.run(() -> {
-            var unused = propose();
+            var _ = propose();
         });
         simulation.run(ofMillis(600));
         assertThat(replica.status().appliedIndex()).isGreaterThan(before);
@@ -109,7 +109,7 @@ class CallbackTurnsTest {
         List<Integer> order = new ArrayList<>();
         assertThat(await(() -> {
                     IntStream.range(0, 1_000).forEach(i -> {
-                        var unused = then(replica.query(Bytes.EMPTY, mode), () -> order.add(i));
+                        var _ = then(replica.query(Bytes.EMPTY, mode), () -> order.add(i));
                     });
                     return then(replica.query(Bytes.EMPTY, mode), this::isAlone);
                 }))
@@ -125,7 +125,7 @@ class CallbackTurnsTest {
         simulation.run(ofMillis(50));
         long before = replica.status().appliedIndex();
         process.run(() -> {
-            var unused = propose();
+            var _ = propose();
         });
         simulation.run(ofMillis(400));
         assertThat(replica.status().appliedIndex()).isGreaterThan(before);
@@ -138,7 +138,7 @@ class CallbackTurnsTest {
     void aBacklogTakesTurnsBehindACallbackThatNeverReturns() {
         start();
         process.run(() -> {
-            var unused = propose().thenRun(() -> process.takes(ofHours(1)));
+            var _ = propose().thenRun(() -> process.takes(ofHours(1)));
         });
         List<Integer> alone = submitBacklog(40, ofMillis(20));
         simulation.run(ofSeconds(2));
@@ -149,8 +149,8 @@ class CallbackTurnsTest {
     void callbacksThatBlockDoNotAddUpIfQuickOnesLieBetweenThem() {
         start();
         List<CompletableFuture<?>> quick = new ArrayList<>();
-        process.run(() -> replica.batch(() -> IntStream.range(0, 40).forEach(i -> {
-            var unused = propose().thenRun(() -> process.takes(ofHours(1)));
+        process.run(() -> replica.batch(() -> IntStream.range(0, 40).forEach(_ -> {
+            var _ = propose().thenRun(() -> process.takes(ofHours(1)));
             quick.add(propose());
         })));
         simulation.run(ofSeconds(1));
@@ -182,7 +182,7 @@ class CallbackTurnsTest {
     private List<Integer> submitBacklog(int count, Duration each) {
         List<Integer> alone = new ArrayList<>();
         process.run(() -> replica.batch(() -> IntStream.range(0, count).forEach(i -> {
-            var unused = propose().thenRun(() -> {
+            var _ = propose().thenRun(() -> {
                 begun++;
                 long before = begun + replica.status().appliedIndex();
                 process.takes(each);
@@ -199,7 +199,7 @@ class CallbackTurnsTest {
         start();
         assertThat(await(() -> then(propose(), () -> {
                     long before = replica.status().commitIndex();
-                    var unused = propose();
+                    var _ = propose();
                     process.takes(ofMillis(10));
                     return replica.status().commitIndex() - before;
                 })))
@@ -219,7 +219,7 @@ class CallbackTurnsTest {
         start();
         List<CompletableFuture<?>> behind = new ArrayList<>();
         process.run(() -> replica.batch(() -> {
-            var unused = propose().whenComplete((reply, failure) -> {
+            var _ = propose().whenComplete((_, _) -> {
                 begun++;
                 process.takes(ofSeconds(1));
             });
@@ -258,12 +258,12 @@ class CallbackTurnsTest {
         start();
         List<Integer> order = new ArrayList<>();
         process.run(() -> {
-            var unused = propose().thenRun(() -> process.takes(ofHours(1)));
+            var _ = propose().thenRun(() -> process.takes(ofHours(1)));
         });
         for (int i = 0; i < 300; i++) {
             int number = i;
             process.run(() -> {
-                var unused = then(propose(), () -> order.add(number));
+                var _ = then(propose(), () -> order.add(number));
             });
             simulation.run(ofMillis(1));
         }
@@ -282,7 +282,7 @@ class CallbackTurnsTest {
         for (int step = 0; step < 25; step++) {
             process.run(() -> {
                 for (CompletableFuture<?> sent = propose(); !sent.isDone(); sent = propose()) {
-                    admitted.add(sent.whenComplete((reply, failure) -> {
+                    admitted.add(sent.whenComplete((_, _) -> {
                         begun++;
                         process.takes(ofNanos(90_000));
                     }));
@@ -298,7 +298,7 @@ class CallbackTurnsTest {
         long before = replica.status().appliedIndex();
         // On another lane, because the callback is a batch.
         process.host().lane("caller").defer(() -> {
-            var unused = propose();
+            var _ = propose();
         });
         CompletableFuture<Bytes> answer = replica.query(Bytes.EMPTY, ReadMode.LOCAL);
         process.takes(ofMillis(50));
@@ -316,7 +316,7 @@ class CallbackTurnsTest {
     }
 
     private static <T> CompletableFuture<T> then(CompletableFuture<Bytes> request, Supplier<T> callback) {
-        return request.handle((reply, failure) -> callback.get());
+        return request.handle((_, _) -> callback.get());
     }
 
     private <T> T await(Supplier<CompletableFuture<T>> call) {
@@ -327,7 +327,7 @@ class CallbackTurnsTest {
         cluster = SimulatedCluster.of(
                         simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, CoordinationMachine::new)
                 .options(options.build())
-                .host((node, host) -> new LateHost(host))
+                .host((_, host) -> new LateHost(host))
                 .start();
         PeerId only = cluster.awaitLeader(LIMIT);
         process = cluster.node(only);

@@ -97,13 +97,13 @@ class CoordinationTest {
     void whoIsCutOffStopsBeforeTheNextIsGrantedIt(Protocol protocol) {
         try (ClientGroup group = new ClientGroup(protocol)) {
             PeerId holder = group.leader();
-            PeerId next = group.followers().get(0);
+            PeerId next = group.followers().getFirst();
             Grant held = group.await(group.at(holder, client -> client.lock("x").acquire(REQUEST_TIMEOUT)));
             CompletableFuture<Grant> waits =
                     group.at(next, client -> client.lock("x").acquire(REQUEST_TIMEOUT));
             group.simulation.run(SOON);
             long[] lostAt = new long[1];
-            CompletableFuture<Void> unused = held.lost().thenRun(() -> lostAt[0] = group.simulation.now());
+            CompletableFuture<Void> _ = held.lost().thenRun(() -> lostAt[0] = group.simulation.now());
             group.simulation.network().isolate(holder);
             Grant granted = group.await(waits);
             assertThat(lostAt[0]).isPositive().isLessThan(group.simulation.now());
@@ -347,8 +347,8 @@ class CoordinationTest {
             group.simulation.run(SOON);
             Leadership first = elections.get(2).current().orElseThrow();
             assertThat(first.leader()).isEqualTo(A);
-            assertThat(elections.get(0).current()).contains(first);
-            group.await(group.cluster.node(A).call(() -> elections.get(0).stepDown()));
+            assertThat(elections.getFirst().current()).contains(first);
+            group.await(group.cluster.node(A).call(() -> elections.getFirst().stepDown()));
             group.simulation.run(SOON);
             Leadership second = elections.get(2).current().orElseThrow();
             assertThat(second.leader()).isEqualTo(B);

@@ -144,7 +144,7 @@ class FullQueueTest {
     }
 
     private static void repeat(Host.Lane lane, Supplier<CompletableFuture<?>> call) {
-        var unused = call.get().whenComplete((reply, failure) -> {
+        var _ = call.get().whenComplete((_, failure) -> {
             if (failure == null) {
                 repeat(lane, call);
             } else {

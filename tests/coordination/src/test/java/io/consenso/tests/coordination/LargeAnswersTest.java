@@ -46,7 +46,7 @@ class LargeAnswersTest {
 
         @Override
         public StateView view(long index) {
-            return query -> LARGE;
+            return _ -> LARGE;
         }
     }
 
@@ -58,7 +58,7 @@ class LargeAnswersTest {
     @Test
     void anAnswerPassesWhileACommandUsesUpTheBudget() {
         CompletableFuture<Bytes> answer = process.call(() -> {
-            var unused = replica.propose(LARGE);
+            var _ = replica.propose(LARGE);
             return query();
         });
         assertThat(cluster.await(answer, LIMIT).length()).isEqualTo(LARGE.length());

@@ -130,7 +130,7 @@ final class LockTrialGroup implements AutoCloseable {
 
         void begin() {
             Duration deadline = Duration.ofMillis(500L + random.nextInt(8_000));
-            CompletableFuture<Void> unused = coordination
+            CompletableFuture<Void> _ = coordination
                     .lock("file")
                     .acquire(deadline)
                     .handle((granted, failure) -> {
@@ -155,7 +155,7 @@ final class LockTrialGroup implements AutoCloseable {
                 }
                 highestToken = granted.token();
                 hold = granted;
-                CompletableFuture<Void> unused = granted.lost().thenRun(() -> losses++);
+                CompletableFuture<Void> _ = granted.lost().thenRun(() -> losses++);
             }
         }
 
@@ -170,7 +170,7 @@ final class LockTrialGroup implements AutoCloseable {
                 } else if (held.token() < highestToken) {
                     refused++;
                 }
-                CompletableFuture<Void> unused = held.release().handle((nothing, failure) -> {
+                CompletableFuture<Void> _ = held.release().handle((_, _) -> {
                     lane.execute(this::again);
                     return null;
                 });

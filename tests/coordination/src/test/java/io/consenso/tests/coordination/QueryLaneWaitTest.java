@@ -146,7 +146,7 @@ class QueryLaneWaitTest {
     void aCallbackMayWaitForAnotherAnswerOfAView() {
         CompletableFuture<Bytes> inner = new CompletableFuture<>();
         query(1, ReadMode.LOCAL, () -> {
-            var unused = replica.query(OWN, ReadMode.LOCAL).thenAccept(inner::complete);
+            var _ = replica.query(OWN, ReadMode.LOCAL).thenAccept(inner::complete);
             member.host().await(inner, FOR_EVER.toNanos());
         });
         query(50, ReadMode.LOCAL, () -> {});
@@ -181,7 +181,7 @@ class QueryLaneWaitTest {
             for (int i = 0; i < count; i++) {
                 CompletableFuture<Bytes> future = replica.query(OWN, mode);
                 futures.add(future);
-                var unused = future.thenRun(callback);
+                var _ = future.thenRun(callback);
             }
         }));
     }

@@ -170,7 +170,7 @@ class RemoteCoordinationTest {
         /** Writes several entries with several commands each. */
         void write() {
             for (int entry = 0; entry < 5; entry++) {
-                IntStream.range(0, 4).mapToObj(i -> put()).toList().forEach(RemoteCoordinationTest.this::await);
+                IntStream.range(0, 4).mapToObj(_ -> put()).toList().forEach(RemoteCoordinationTest.this::await);
             }
             simulation.run(Duration.ofSeconds(1));
         }
@@ -194,8 +194,7 @@ class RemoteCoordinationTest {
     }
 
     private void start(Protocol protocol, UnaryOperator<ReplicaOptions.Builder> options) {
-        cluster = SimulatedCluster.ofEach(
-                        simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, peer -> new Wrapper())
+        cluster = SimulatedCluster.ofEach(simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, _ -> new Wrapper())
                 .options(options.apply(ReplicaOptions.builder().servesClients(true))
                         .build())
                 .start();
@@ -300,7 +299,7 @@ class RemoteCoordinationTest {
         simulation.run(Duration.ofMillis(300));
 
         // To the leader, to a follower and back, and to the waiter.
-        var unused = holder.call(open -> held.release());
+        var _ = holder.call(_ -> held.release());
         simulation.run(Duration.ofMillis(49));
 
         assertThat(next).isCompleted();
@@ -329,7 +328,7 @@ class RemoteCoordinationTest {
         start();
         Remote remote = new Remote("remote");
         Remote leader = new Remote("leader");
-        leader.run(open -> Coordination.on(
+        leader.run(_ -> Coordination.on(
                         leader.client,
                         CoordinationOptions.of(leader.process.peer()).withLease(Duration.ofHours(1)),
                         leader.process.host())
@@ -361,8 +360,8 @@ class RemoteCoordinationTest {
         repeat(300, turn -> {
             seen.add(remote.watch("map " + turn, ""));
             remote.listen("latch " + turn);
-            var unused = writer.call(open -> open.map("map " + turn).put("key", Bytes.ofUtf8("value")));
-            var unusedToo = writer.call(open -> open.map("unwatched").put("key", Bytes.EMPTY));
+            var _ = writer.call(open -> open.map("map " + turn).put("key", Bytes.ofUtf8("value")));
+            var _ = writer.call(open -> open.map("unwatched").put("key", Bytes.EMPTY));
         });
 
         assertThat(grant).isCompleted();
@@ -506,7 +505,7 @@ class RemoteCoordinationTest {
         simulation.run(SOON);
 
         simulation.network().isolate(waiter.process.peer());
-        await(holder.call(open -> held.release()));
+        await(holder.call(_ -> held.release()));
         holder.run(open -> open.leaderLatch("latch").campaign());
         holder.writeLarge(270, 1);
         simulation.network().heal();
@@ -558,7 +557,7 @@ class RemoteCoordinationTest {
         CoordinationOptions options = CoordinationOptions.of(remote.process.peer());
 
         List<CompletableFuture<Long>> parties = IntStream.range(0, 2)
-                .mapToObj(party -> remote.call(open -> Coordination.on(remote.client, options, remote.process.host())
+                .mapToObj(_ -> remote.call(_ -> Coordination.on(remote.client, options, remote.process.host())
                         .barrier("barrier", 2)
                         .await(LIMIT)))
                 .toList();
@@ -572,7 +571,7 @@ class RemoteCoordinationTest {
         Remote remote = new Remote("worker");
         Grant held = await(remote.call(open -> open.lock("file").acquire(LIMIT)));
         remote.process.run(() -> {
-            var unused = remote.client
+            var _ = remote.client
                     .admin()
                     .status()
                     .thenRun(() -> remote.process.host().await(new CompletableFuture<>(), LIMIT.toNanos()));
@@ -612,10 +611,7 @@ class RemoteCoordinationTest {
     @Tag("long")
     void callbacksThatBlockAllLanesOfTheReplicaCostNoGrant() {
         SimulatedCluster<CoordinationMachine> members = SimulatedCluster.ofEach(
-                        simulation,
-                        Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT),
-                        1,
-                        peer -> new CoordinationMachine())
+                        simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, _ -> new CoordinationMachine())
                 .start();
         PeerId only = members.awaitLeader(LIMIT);
         Replica replica = members.replica(only).orElseThrow();
@@ -634,8 +630,8 @@ class RemoteCoordinationTest {
 
     /** The callbacks of requests that are refused at once do not block. */
     private static void blockAfter(SimulatedNode process, int count, Supplier<CompletableFuture<?>> call) {
-        process.run(() -> IntStream.range(0, count).forEach(i -> {
-            var unused = call.get().thenRun(() -> process.host().await(new CompletableFuture<>(), LIMIT.toNanos()));
+        process.run(() -> IntStream.range(0, count).forEach(_ -> {
+            var _ = call.get().thenRun(() -> process.host().await(new CompletableFuture<>(), LIMIT.toNanos()));
         }));
     }
 
@@ -647,7 +643,7 @@ class RemoteCoordinationTest {
         Grant held = await(remote.lock());
         Runnable[] flood = new Runnable[1];
         flood[0] = () -> {
-            var unused = remote.call(open -> open.counter("counter").add(1));
+            var _ = remote.call(open -> open.counter("counter").add(1));
             simulation.after(Duration.ofNanos(100_000), flood[0]);
         };
 

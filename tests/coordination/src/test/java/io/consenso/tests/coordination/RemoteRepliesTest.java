@@ -82,7 +82,7 @@ class RemoteRepliesTest {
     void repliesBehindABlockedCallbackTakeAThirdOfTheHeap(boolean areCommands) {
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         remote.run(() -> {
-            var unused = client.propose(SMALL).thenRun(() -> remote.host().await(release, LIMIT.toNanos()));
+            var _ = client.propose(SMALL).thenRun(() -> remote.host().await(release, LIMIT.toNanos()));
         });
         simulation.run(Duration.ofSeconds(1));
         // More than the heap, so nothing may keep a reply that was dropped.
@@ -109,8 +109,8 @@ class RemoteRepliesTest {
     private void submit(int count, boolean areCommands) {
         for (int i = 0; i < count; i++) {
             remote.run(() -> {
-                var unused = (areCommands ? client.propose(Bytes.EMPTY) : client.query(Bytes.EMPTY))
-                        .whenComplete((reply, failure) -> {
+                var _ = (areCommands ? client.propose(Bytes.EMPTY) : client.query(Bytes.EMPTY))
+                        .whenComplete((_, failure) -> {
                             if (failure == null) {
                                 answers++;
                             } else {

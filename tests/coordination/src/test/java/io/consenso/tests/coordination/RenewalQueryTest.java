@@ -194,7 +194,7 @@ class RenewalQueryTest {
         options.pendingMax(8, 16 << 20);
         start(new Slow());
         Remote reader = connect("reader");
-        var unused = burst(reader.node(), 20, () -> reader.client().query(SLOW, NEVER));
+        var _ = burst(reader.node(), 20, () -> reader.client().query(SLOW, NEVER));
         simulation.run(Duration.ofMillis(100));
         assertOutlast(List.of(acquire(connect("holder"))), List.of());
     }
@@ -220,7 +220,7 @@ class RenewalQueryTest {
             simulation.after(
                     Duration.ofMillis(millis),
                     () -> reader.node().run(() -> {
-                        var unused = reader.client().query(query, hasty);
+                        var _ = reader.client().query(query, hasty);
                     }));
         }
         assertOutlast(List.of(held), slow);
@@ -265,7 +265,7 @@ class RenewalQueryTest {
 
     /** Repeats a refused renewal after the pause of a {@link Coordination}. */
     private void renewUntilAnswered(Remote holder) {
-        var unused = LibraryCalls.renew(LARGE, holder.client()::query).whenComplete((reply, failure) -> {
+        var _ = LibraryCalls.renew(LARGE, holder.client()::query).whenComplete((_, failure) -> {
             if (failure == null) {
                 answered++;
             } else {
@@ -276,7 +276,7 @@ class RenewalQueryTest {
 
     /** Repeats a refused query at once, so that it takes any room that becomes free. */
     private void press(Remote remote) {
-        var unused = remote.client().query(SLOW, NEVER).whenComplete((reply, failure) -> press(remote));
+        var _ = remote.client().query(SLOW, NEVER).whenComplete((_, _) -> press(remote));
     }
 
     private Bytes answer(Bytes query) {
@@ -294,7 +294,7 @@ class RenewalQueryTest {
         cluster = SimulatedCluster.of(simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, () -> state)
                 .options(options.build())
                 .nodeOptions(nodeOptions.build())
-                .transport((node, inner) -> new ForwardingTransport(inner) {
+                .transport((_, inner) -> new ForwardingTransport(inner) {
                     @Override
                     public boolean hasRoom(PeerId to, long frameBytes) {
                         return hasRoom || frameBytes < LARGE.length();

@@ -122,7 +122,7 @@ class RestoredLocksTest {
             for (int i = 0; i < 3; i++) {
                 Grant grant = await(remote.lock());
                 tokens.add(grant.token());
-                await(remote.call(open -> grant.release()));
+                await(remote.call(_ -> grant.release()));
             }
             cluster.loseDisk(N1);
         }
@@ -192,7 +192,7 @@ class RestoredLocksTest {
         Remote follower = following("follower");
         Grant inBackup = await(follower.lock());
         follower.backUp();
-        await(follower.call(open -> inBackup.release()));
+        await(follower.call(_ -> inBackup.release()));
         Grant other = await(follower.call(open -> open.lock("other").acquire(LIMIT)));
 
         cluster.loseDisk(N1);
@@ -241,11 +241,11 @@ class RestoredLocksTest {
         Remote old = new Remote("old", LEASE);
         Grant held = await(old.lock());
         long index = cluster.status(N1).commitIndex();
-        await(old.call(open -> held.release()));
+        await(old.call(_ -> held.release()));
         Grant undone = await(old.lock());
         simulation.run(Duration.ofSeconds(3));
 
-        cluster.storage((node, storage) -> {
+        cluster.storage((_, storage) -> {
             Restores.restore(archive, index, storage, N1);
             return storage;
         });

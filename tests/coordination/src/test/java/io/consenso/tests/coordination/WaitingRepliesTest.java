@@ -79,7 +79,7 @@ class WaitingRepliesTest {
 
         @Override
         public StateView view(long index) {
-            return query -> {
+            return _ -> {
                 waitingMax = Math.max(waitingMax, ++computed - answers);
                 return LARGE;
             };
@@ -124,7 +124,7 @@ class WaitingRepliesTest {
         int count = 1_000;
         process.run(() -> replica.batch(() -> {
             for (int i = 0; i < count; i++) {
-                var unused = replica.query(OWN, ReadMode.LOCAL).whenComplete((reply, failure) -> {
+                var _ = replica.query(OWN, ReadMode.LOCAL).whenComplete((_, failure) -> {
                     if (failure == null) {
                         answers++;
                         process.takes(Duration.ofSeconds(3));
@@ -169,7 +169,7 @@ class WaitingRepliesTest {
         long count = MemoryBudget.defaultBytes() / 4 / LARGE.length() + 2_000;
         CompletableFuture<?> last = process.call(() -> {
             for (int i = 0; i < count; i++) {
-                var unused = map.get("key").thenRun(() -> process.takes(Duration.ofMillis(20)));
+                var _ = map.get("key").thenRun(() -> process.takes(Duration.ofMillis(20)));
             }
             return map.get("key");
         });
@@ -190,7 +190,7 @@ class WaitingRepliesTest {
         process.run(() -> replica.batch(() -> {
             for (int i = 0; i < count; i++) {
                 boolean isSlow = isFirstSlow && i == 0;
-                var unused = call.get().whenComplete((reply, failure) -> {
+                var _ = call.get().whenComplete((_, failure) -> {
                     if (failure == null) {
                         answers++;
                     } else {

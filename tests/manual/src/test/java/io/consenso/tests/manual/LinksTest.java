@@ -81,7 +81,7 @@ class LinksTest {
 
     private static boolean resolves(Page from, String target) {
         List<String> parts = new ArrayList<>(List.of(target.split("#", 2)));
-        String path = parts.remove(0);
+        String path = parts.removeFirst();
         if (path.isEmpty()) {
             return anchors(from).containsAll(parts);
         }

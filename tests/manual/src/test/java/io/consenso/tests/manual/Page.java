@@ -150,7 +150,7 @@ record Page(String name, String text) {
         List<String> lines = new ArrayList<>(text.lines().toList());
         for (Block block : blocks()) {
             lines.subList(block.line() - 1, block.line() + block.lines().size() + 1)
-                    .replaceAll(line -> "");
+                    .replaceAll(_ -> "");
         }
         return lines;
     }

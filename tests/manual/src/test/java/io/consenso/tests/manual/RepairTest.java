@@ -119,7 +119,7 @@ class RepairTest {
     private long archivedCommands() {
         try (var replay = LogReplay.ofArchive(archive, "account").start(SCHEMA, new Account())) {
             return replay.steps().filter(step -> step.command().isPresent()).count();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0; // The first upload has not arrived yet.
         }
     }

@@ -35,7 +35,7 @@ class SeatTest {
     void aPaymentThatOvertakesTheTimerIsRejected(@TempDir Path directory) throws Exception {
         String seat = Page.read("docs/build/timers-and-change-feeds.md")
                 .blocks()
-                .get(0)
+                .getFirst()
                 .code();
         Path source = Files.writeString(directory.resolve("LateSeat.java"), seat + LATE_TIMER);
         List<String> arguments = new ArrayList<>(JavaBlocks.options());

@@ -21,7 +21,7 @@ class DrainTest extends PartitionedTest {
     private void found(int count, int copies, int... nodes) {
         prepare(count);
         cluster.options.snapshotChunkBytes(500).snapshotBytesPerSecond(1_000);
-        cluster.settings = (number, builder) -> builder.copies(copies).drainTimeout(Duration.ofSeconds(3));
+        cluster.settings = (_, builder) -> builder.copies(copies).drainTimeout(Duration.ofSeconds(3));
         PaddedTally.found(cluster, nodes);
     }
 
@@ -91,10 +91,10 @@ class DrainTest extends PartitionedTest {
     @Test
     void theMoveOfAnotherNodeDoesNotProlongAStuckDrain() {
         found(2, 1, 1, 2);
-        int stuck = numbers(holders(cluster.awaitSettled()).get(0))[0];
+        int stuck = numbers(holders(cluster.awaitSettled()).getFirst())[0];
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> group.endsWith(cluster.group(0)) && !from.equals(to)
+                .filter((from, to, group, _) -> group.endsWith(cluster.group(0)) && !from.equals(to)
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.want(3, 4);

@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 @Tag("slow")
 class FailingCopyTest extends PartitionedTest {
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
-    private BiConsumer<Integer, Integer> onCreate = (anyNode, anyPartition) -> {};
-    private BiConsumer<Integer, Integer> onRestore = (anyNode, anyPartition) -> {};
-    private BiConsumer<Integer, Integer> onApply = (anyNode, anyPartition) -> {};
+    private BiConsumer<Integer, Integer> onCreate = (_, _) -> {};
+    private BiConsumer<Integer, Integer> onRestore = (_, _) -> {};
+    private BiConsumer<Integer, Integer> onApply = (_, _) -> {};
     private int failures;
     private int inFactory;
     private int loading;
@@ -185,15 +185,15 @@ class FailingCopyTest extends PartitionedTest {
     @Test
     void aLeavingCopyThatHaltsStartsAgainForItsSuccessor() {
         found(2, 1);
-        onCreate = (node, partition) -> overflow();
+        onCreate = (_, _) -> overflow();
         cluster.want(2);
         cluster.boot(2);
         awaitAdvice(2, "2 copies have failed");
         onApply = inFirstPartition(List.of(1), FailingCopyTest::overflow);
-        var unused = cluster.member(1).add(0);
+        var _ = cluster.member(1).add(0);
         cluster.runUntil(() -> failures > 0);
-        onApply = (anyNode, anyPartition) -> {};
-        onCreate = (anyNode, anyPartition) -> {};
+        onApply = (_, _) -> {};
+        onCreate = (_, _) -> {};
         awaitDeletion("n1 orders.0-of-2");
         assertThat(cluster.await(cluster.member(2).read(0))).isEqualTo(2);
     }
@@ -228,9 +228,9 @@ class FailingCopyTest extends PartitionedTest {
         addToAll(cluster.member(1), 2);
         cluster.until(() -> handled.contains(2L));
         onApply = inFirstPartition(List.of(1), FailingCopyTest::overflow);
-        var unused = cluster.member(1).add(0);
+        var _ = cluster.member(1).add(0);
         cluster.runUntil(() -> failures > 0);
-        onApply = (anyNode, anyPartition) -> {};
+        onApply = (_, _) -> {};
         cluster.awaitSettled();
         assertThat(cluster.await(cluster.member(1).add(0))).isEqualTo(4);
         cluster.run(1_000);
@@ -240,14 +240,14 @@ class FailingCopyTest extends PartitionedTest {
     @Test
     void closeEndsTheCopiesThatWaitForTheirRestart() {
         found(6, 1);
-        onApply = (node, partition) -> overflow();
-        onCreate = (node, partition) -> {
+        onApply = (_, _) -> overflow();
+        onCreate = (_, _) -> {
             inFactory++;
             hang();
         };
-        onRestore = (node, partition) -> loading++;
+        onRestore = (_, _) -> loading++;
         for (int partition = 0; partition < 5; partition++) {
-            var unused = cluster.member(1).add(partition);
+            var _ = cluster.member(1).add(partition);
         }
         cluster.run(1_500);
         var node = cluster.on(1).directory().orElseThrow().node();
@@ -274,7 +274,7 @@ class FailingCopyTest extends PartitionedTest {
         assertThat(cluster.on(1).health().isLive()).isTrue();
         assertThat(cluster.on(1).health().problem().orElseThrow()).contains("orders.0-of-2", "odd value");
 
-        onRestore = (anyNode, anyPartition) -> {};
+        onRestore = (_, _) -> {};
         cluster.awaitReady(1);
         addToAll(cluster.member(1), 3);
     }
@@ -287,7 +287,7 @@ class FailingCopyTest extends PartitionedTest {
         List.of(1, 2, 3).forEach(cluster::awaitReady);
         assertThat(cluster.await(cluster.member(1).read(1))).isEqualTo(1);
 
-        onRestore = (anyNode, anyPartition) -> {};
+        onRestore = (_, _) -> {};
         cluster.awaitSettled();
         addToAll(cluster.member(1), 2);
     }
@@ -296,7 +296,7 @@ class FailingCopyTest extends PartitionedTest {
     void aCommandThatHaltsAPartitionLeavesTheNodesReady() {
         found(2);
         onApply = inFirstPartition(List.of(1, 2, 3), FailingCopyTest::overflow);
-        var unused = cluster.member(1).add(0);
+        var _ = cluster.member(1).add(0);
         cluster.run(5_000);
         for (int i = 0; i < 100; i++) {
             cluster.run(100);
@@ -304,7 +304,7 @@ class FailingCopyTest extends PartitionedTest {
         }
         assertThat(cluster.await(cluster.member(1).add(1))).isEqualTo(2);
 
-        onApply = (anyNode, anyPartition) -> {};
+        onApply = (_, _) -> {};
         cluster.awaitSettled();
         addToAll(cluster.member(2), 3);
     }
@@ -316,16 +316,18 @@ class FailingCopyTest extends PartitionedTest {
         addToAll(cluster.member(2), 2);
         cluster.until(() -> !cluster.isReady(1));
         assertThat(cluster.on(1).health().isLive()).isTrue();
-        onApply = (anyNode, anyPartition) -> {};
+        onApply = (_, _) -> {};
         var settled = cluster.awaitSettled();
 
         // An exception is a rejection, which a leader would give to the caller.
-        int follower =
-                PartitionedCluster.number(settled.partitions().get(0).leader().orElseThrow()) % 3 + 1;
+        int follower = PartitionedCluster.number(
+                                settled.partitions().getFirst().leader().orElseThrow())
+                        % 3
+                + 1;
         onApply = inFirstPartition(List.of(follower), FailingCopyTest::misread);
         addToAll(cluster.member(2), 3);
         cluster.until(() -> !cluster.isReady(follower));
-        onApply = (anyNode, anyPartition) -> {};
+        onApply = (_, _) -> {};
         cluster.run(4_000);
         assertThat(cluster.on(follower).health().isLive()).isTrue();
         assertThat(cluster.on(follower).health().problem().orElseThrow()).contains("halted");
@@ -387,12 +389,12 @@ class FailingCopyTest extends PartitionedTest {
     @Test
     void fourCopiesLoadAtATimeButOnlyOneIsInTheFactory() {
         found(6);
-        onCreate = (node, partition) -> {
+        onCreate = (node, _) -> {
             failures += inFactory++;
             cluster.node(node).takes(Duration.ofMillis(50));
             inFactory--;
         };
-        onRestore = (node, partition) -> {
+        onRestore = (_, _) -> {
             loading++;
             hang();
         };
@@ -420,7 +422,7 @@ class FailingCopyTest extends PartitionedTest {
         cluster.want(1, 2, 3, 4);
         cluster.boot(1);
         cluster.run(3_000);
-        onRestore = (anyNode, anyPartition) -> {};
+        onRestore = (_, _) -> {};
         assertThat(cluster.simulation.runUntil(() -> cluster.on(1).replicas().containsKey(0), Duration.ofSeconds(6)))
                 .isFalse();
         assertThat(cluster.replicasOf(cluster.group(0)))
@@ -430,12 +432,12 @@ class FailingCopyTest extends PartitionedTest {
     @Test
     void theStartThrowsIfNoPartitionLoadsOrASettingIsWrong() {
         found(2);
-        onRestore = (node, partition) -> misread();
+        onRestore = (_, _) -> misread();
         restart(1);
         cluster.run(2_000);
         assertThat(cluster.refusedStart(1).orElseThrow()).isInstanceOf(NumberFormatException.class);
 
-        onRestore = (anyNode, anyPartition) -> {};
+        onRestore = (_, _) -> {};
         cluster.options.version(2).oldestVersion(2);
         restart(1);
         cluster.run(2_000);

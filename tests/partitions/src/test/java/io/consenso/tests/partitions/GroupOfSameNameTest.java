@@ -35,7 +35,7 @@ class GroupOfSameNameTest extends PartitionedTest {
     @BeforeEach
     void prepareOneCopy() {
         prepare(1);
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
     }
 
     private void storeGroupOn(int node) {
@@ -52,12 +52,12 @@ class GroupOfSameNameTest extends PartitionedTest {
     }
 
     private void assertReadyWith(Step afterStart) {
-        SimulatedPartitions nodes = new SimulatedPartitions(cluster.simulation, NAME, (process, node) -> {
+        SimulatedPartitions nodes = new SimulatedPartitions(cluster.simulation, NAME, (_, node) -> {
             Partitions partitions = Partitions.builder(NAME)
                     .partitions(1)
                     .copies(1)
                     .engine(engine())
-                    .stateMachine(partition -> new Tally())
+                    .stateMachine(_ -> new Tally())
                     .autopilot(cluster.autopilots)
                     .start(node, () -> SimulatedPartitions.addresses(List.of(n(1))));
             afterStart.run(node);

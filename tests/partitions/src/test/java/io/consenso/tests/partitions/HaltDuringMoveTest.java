@@ -27,7 +27,7 @@ class HaltDuringMoveTest extends PartitionedTest {
         prepare(1);
         broken = 0;
         handled.clear();
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> new Tally() {
+        cluster.settings = (number, builder) -> builder.stateMachine(_ -> new Tally() {
             @Override
             protected Long apply(Long command, CommandContext<Long, Long> context) {
                 if (number == broken) {

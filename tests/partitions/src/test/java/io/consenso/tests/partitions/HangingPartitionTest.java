@@ -44,7 +44,7 @@ class HangingPartitionTest extends PartitionedTest {
         for (int asker = 0; asker <= 3; asker++) {
             prepare(1);
             List<Integer> runs = new ArrayList<>();
-            cluster.settings = (number, builder) -> builder.stateMachine(any -> new Tally() {
+            cluster.settings = (number, builder) -> builder.stateMachine(_ -> new Tally() {
                 @Override
                 protected Long answer(Bytes query) {
                     if (query.length() > 0) {
@@ -74,7 +74,7 @@ class HangingPartitionTest extends PartitionedTest {
         Replica leader = leader();
         int number = PartitionedCluster.number(leader.node().self());
         SimulatedNode node = cluster.node(number);
-        var unused = node.call(
+        var _ = node.call(
                 () -> leader.query(Bytes.EMPTY, ReadMode.LOCAL).thenRun(() -> node.takes(Duration.ofSeconds(60))));
         cluster.run(6_000);
         assertThat(leader.status().role()).isEqualTo(Role.FOLLOWER);
@@ -97,7 +97,7 @@ class HangingPartitionTest extends PartitionedTest {
         long epoch = leader().status().epoch();
         PartitionedCluster.Caller client = cluster.client(1);
         for (int i = 0; i < 400; i++) {
-            var unused = client.add(0);
+            var _ = client.add(0);
             cluster.run(100);
             if (i == 120) {
                 assertThat(leader().status().epoch()).isGreaterThan(epoch);
@@ -132,7 +132,7 @@ class HangingPartitionTest extends PartitionedTest {
     private int foundWithSlowLeader(int partitions) {
         prepare(partitions);
         AtomicInteger slow = new AtomicInteger();
-        cluster.settings = (number, builder) -> builder.stateMachine(any -> new Tally() {
+        cluster.settings = (number, builder) -> builder.stateMachine(_ -> new Tally() {
             @Override
             protected Long apply(Long command, CommandContext<Long, Long> context) {
                 cluster.node(number).takes(Duration.ofMillis(number == slow.get() ? 200 : 1));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class InterruptedMoveTest extends PartitionedTest {
     private void found(int copies, int... nodes) {
         prepare(1);
-        cluster.settings = (number, builder) -> builder.copies(copies);
+        cluster.settings = (_, builder) -> builder.copies(copies);
         cluster.found(nodes);
         addToAll(cluster.member(nodes[0]), 1);
     }
@@ -99,7 +99,7 @@ class InterruptedMoveTest extends PartitionedTest {
             prepare(24);
             cluster.settings = (number, builder) -> builder.copies(1)
                     .options(cluster.options.version(number == 2 ? 1 : 2).build())
-                    .stateMachine(partition -> {
+                    .stateMachine(_ -> {
                         if (number == 2 && !startsReplicas) {
                             throw new IOException("no space");
                         }
@@ -132,11 +132,11 @@ class InterruptedMoveTest extends PartitionedTest {
         for (int tenths = 0; tenths < 200; tenths++) {
             cluster.on(2)
                     .replicas()
-                    .forEach((partition, replica) -> epochs.computeIfAbsent(partition, first -> new TreeSet<>())
+                    .forEach((partition, replica) -> epochs.computeIfAbsent(partition, _ -> new TreeSet<>())
                             .add(replica.status().epoch()));
             cluster.run(100);
         }
-        assertThat(cluster.awaitPlacement(any -> true).isSettled()).isTrue();
+        assertThat(cluster.awaitPlacement(_ -> true).isSettled()).isTrue();
         assertThat(epochs.values()).hasSize(4).allMatch(seen -> seen.size() <= 3);
     }
 }

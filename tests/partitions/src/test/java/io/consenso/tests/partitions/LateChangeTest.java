@@ -29,7 +29,7 @@ class LateChangeTest extends PartitionedTest {
     private PeerId holdUpRemoval() {
         prepare(1);
         cluster.autopilots = cluster.autopilots.withInterval(Duration.ofMillis(20));
-        cluster.settings = (number, builder) -> builder.listener(partition -> new ReplicaListener() {
+        cluster.settings = (_, builder) -> builder.listener(_ -> new ReplicaListener() {
             @Override
             public void onMembership(Membership members) {
                 voters.add(members.voters().size());
@@ -38,15 +38,15 @@ class LateChangeTest extends PartitionedTest {
         Placement before = cluster.found(1, 2, 3);
         addToAll(cluster.member(1), 1);
         voters.clear();
-        PeerId leaving = holders(before).get(0).stream()
+        PeerId leaving = holders(before).getFirst().stream()
                 .filter(node -> !before.directory().leader().equals(Optional.of(node)))
-                .filter(node -> !before.partitions().get(0).leader().equals(Optional.of(node)))
+                .filter(node -> !before.partitions().getFirst().leader().equals(Optional.of(node)))
                 .findFirst()
                 .orElseThrow();
         isHeldUp = true;
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> isHeldUp && group.equals(cluster.group(0)) && isRemoving(leaving)
+                .filter((_, _, group, _) -> isHeldUp && group.equals(cluster.group(0)) && isRemoving(leaving)
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.want(IntStream.rangeClosed(1, 4)
@@ -66,7 +66,7 @@ class LateChangeTest extends PartitionedTest {
     private void takeBack(PeerId leaving) {
         cluster.want(1, 2, 3);
         cluster.awaitPlacement(
-                placement -> !placement.partitions().get(0).leaving().contains(leaving));
+                placement -> !placement.partitions().getFirst().leaving().contains(leaving));
         assertThat(isRemoving(leaving)).isTrue();
     }
 

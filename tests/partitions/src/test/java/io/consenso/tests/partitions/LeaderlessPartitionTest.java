@@ -22,7 +22,7 @@ class LeaderlessPartitionTest extends PartitionedTest {
         addToAll(cluster.member(1), 1);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, group, _) ->
                         group.equals(cluster.group(0)) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
     }
 
@@ -70,7 +70,7 @@ class LeaderlessPartitionTest extends PartitionedTest {
     @Test
     void newNodesGetTheirShareWhileThePartitionCannotGrow() {
         cluster.crash(1, 2, 3);
-        cluster.settings = (number, builder) -> builder.copies(4);
+        cluster.settings = (_, builder) -> builder.copies(4);
 
         drainTheOtherPartitions();
 

@@ -40,7 +40,7 @@ public final class Load {
 
     private void next(int partition, boolean isCommand) {
         long beganNanos = cluster.simulation.now();
-        var unused = (isCommand ? caller.add(partition) : caller.read(partition)).whenComplete((value, failure) -> {
+        var _ = (isCommand ? caller.add(partition) : caller.read(partition)).whenComplete((value, failure) -> {
             longestNanos = Math.max(longestNanos, cluster.simulation.now() - beganNanos);
             if (failure == null) {
                 check(partition, value, isCommand ? 1 : 0);

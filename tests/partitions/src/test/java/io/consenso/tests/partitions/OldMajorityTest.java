@@ -25,7 +25,7 @@ class OldMajorityTest extends PartitionedTest {
     private byte[] found(int copies, int... nodes) {
         prepare(1);
         cluster.autopilots = cluster.autopilots.withInterval(Duration.ofMillis(500));
-        cluster.settings = (number, builder) -> builder.copies(copies);
+        cluster.settings = (_, builder) -> builder.copies(copies);
         cluster.found(nodes);
         return cluster.backup(0);
     }
@@ -51,7 +51,7 @@ class OldMajorityTest extends PartitionedTest {
         List<?> late = IntStream.of(old).mapToObj(PartitionedCluster::n).toList();
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> others.contains(from) && late.contains(to)
+                .filter((from, to, _, _) -> others.contains(from) && late.contains(to)
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.simulation.after(delay, cluster.simulation.network()::unfilter);
@@ -138,7 +138,7 @@ class OldMajorityTest extends PartitionedTest {
     @Test
     void itWaitsAfterTheRestoreOfOnePartition() {
         byte[] backup = found(1, 1, 2, 3, 4);
-        int old = numbers(holders(cluster.awaitSettled()).get(0))[0];
+        int old = numbers(holders(cluster.awaitSettled()).getFirst())[0];
         cluster.crash(old);
         cluster.restore(5, 0, backup);
         cluster.found(IntStream.rangeClosed(1, 5).filter(node -> node != old).toArray(), 5);

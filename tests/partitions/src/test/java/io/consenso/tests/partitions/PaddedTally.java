@@ -14,8 +14,7 @@ final class PaddedTally extends Tally {
     /** Founds the partitions with this state machine, and takes a snapshot of each copy. */
     static void found(PartitionedCluster cluster, int... nodes) {
         cluster.options.trailingEntries(0);
-        cluster.settings =
-                cluster.settings.andThen((number, builder) -> builder.stateMachine(any -> new PaddedTally()));
+        cluster.settings = cluster.settings.andThen((_, builder) -> builder.stateMachine(_ -> new PaddedTally()));
         cluster.found(nodes);
         for (int node : nodes) {
             cluster.on(node)

@@ -65,8 +65,7 @@ class PartitionAdviceTest extends PartitionedTest {
     private void foundHeavy(int count, IntConsumer onRestore) {
         prepare(count);
         cluster.options.trailingEntries(0).snapshotChunkBytes(500).snapshotBytesPerSecond(2_000);
-        cluster.settings =
-                (number, builder) -> builder.stateMachine(partition -> new Heavy(() -> onRestore.accept(number)));
+        cluster.settings = (number, builder) -> builder.stateMachine(_ -> new Heavy(() -> onRestore.accept(number)));
         cluster.found(1, 2, 3);
         addToAll(cluster.member(1), 1);
         cluster.run(500);
@@ -83,24 +82,24 @@ class PartitionAdviceTest extends PartitionedTest {
     }
 
     private List<String> advice() {
-        return cluster.awaitPlacement(any -> true).advice();
+        return cluster.awaitPlacement(_ -> true).advice();
     }
 
     @Test
     void aMoveToANodeThatNoHolderReachesIsNamedUntilItContinues() {
         prepare(1);
-        cluster.settings = (number, builder) -> builder.copies(1).drainTimeout(Duration.ofSeconds(1));
+        cluster.settings = (_, builder) -> builder.copies(1).drainTimeout(Duration.ofSeconds(1));
         Placement before = cluster.found(1, 2, 3, 4, 5);
-        int holder = numbers(holders(before).get(0))[0];
+        int holder = numbers(holders(before).getFirst())[0];
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> group.endsWith(cluster.group(0)) && !from.equals(to)
+                .filter((from, to, group, _) -> group.endsWith(cluster.group(0)) && !from.equals(to)
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.want(IntStream.rangeClosed(1, 5).filter(node -> node != holder).toArray());
         cluster.run(12_000);
         assertThat(advice()).singleElement().asString().contains("orders.0-of-1 makes no progress", "does not answer");
-        assertThat(cluster.on(holder).advice()).contains(advice().get(0));
+        assertThat(cluster.on(holder).advice()).contains(advice().getFirst());
         cluster.await(cluster.stop(holder));
         assertThat(cluster.warnings())
                 .filteredOn(line -> line.contains("stops before its copies have moved"))
@@ -120,14 +119,14 @@ class PartitionAdviceTest extends PartitionedTest {
         replaceThirdNode();
         cluster.awaitPlacement(placement -> {
             assertThat(placement.advice()).noneMatch(line -> line.contains("no progress"));
-            return placement.isSettled() && holders(placement).get(0).contains(n(4));
+            return placement.isSettled() && holders(placement).getFirst().contains(n(4));
         });
         assertThat(Duration.ofNanos(cluster.simulation.now() - began)).isGreaterThan(Duration.ofSeconds(18));
     }
 
     @Test
     void aHaltedCopyIsNamed() {
-        foundHeavy(1, node -> {
+        foundHeavy(1, _ -> {
             throw new IllegalStateException("unknown format");
         });
         replaceThirdNode();
@@ -172,15 +171,15 @@ class PartitionAdviceTest extends PartitionedTest {
 
     @Test
     void nodesThatServeStayReadyWhileTheyGetFurtherCopies() {
-        foundHeavy(4, node -> {});
+        foundHeavy(4, _ -> {});
         cluster.found(new int[] {1, 2, 3, 4}, 4);
-        cluster.settings = cluster.settings.andThen((number, builder) -> builder.copies(4));
+        cluster.settings = cluster.settings.andThen((_, builder) -> builder.copies(4));
         for (int node = 1; node <= 4; node++) {
             cluster.crash(node);
             cluster.boot(node);
             cluster.run(4_000);
         }
-        assertThat(holders(cluster.awaitPlacement(any -> true))).allMatch(each -> each.size() == 3);
+        assertThat(holders(cluster.awaitPlacement(_ -> true))).allMatch(each -> each.size() == 3);
         assertThat(Stream.of(1, 2, 3).map(node -> cluster.on(node).health().problem()))
                 .allMatch(Optional::isEmpty);
         assertBalanced(cluster.awaitSettled());

@@ -88,7 +88,7 @@ class PartitionBudgetTest extends PartitionedTest {
     void stalledSubscribersHoldSmallPages() {
         int events = 20_000;
         prepare(1);
-        cluster.settings = (number, builder) -> builder.stateMachine(any -> new Tally() {
+        cluster.settings = (_, builder) -> builder.stateMachine(_ -> new Tally() {
             @Override
             protected Long apply(Long command, CommandContext<Long, Long> context) {
                 for (long event = 0; event < events; event++) {
@@ -104,7 +104,7 @@ class PartitionBudgetTest extends PartitionedTest {
         cluster.await(caller.add(0));
         // The first eight may read ahead.
         Counter[] subscribers = new Counter[9];
-        Arrays.setAll(subscribers, any -> new Counter());
+        Arrays.setAll(subscribers, _ -> new Counter());
         for (Counter subscriber : subscribers) {
             caller.process().run(() -> caller.calls().partition(0).events(start).subscribe(subscriber));
             cluster.run(300);

@@ -81,7 +81,7 @@ class PartitionBurstTest extends PartitionedTest {
 
     private void prepareWithOneCopy(int count) {
         prepare(count);
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
     }
 
     /** No partition answers, and the commands share one array, so they take little of the real heap. */
@@ -92,12 +92,12 @@ class PartitionBurstTest extends PartitionedTest {
             caller.process().run(() -> {
                 do {
                     replies.add(caller.calls().partition(replies.size() % COUNT).propose(command));
-                } while (!replies.get(replies.size() - 1).isDone());
+                } while (!replies.getLast().isDone());
             });
             cluster.run(11_000);
 
             assertThat((long) replies.size() * bytes).isBetween(HEAP_BYTES / 6, HEAP_BYTES / 4);
-            assertThat(replies.get(replies.size() - 1))
+            assertThat(replies.getLast())
                     .failsWithin(Duration.ZERO)
                     .withThrowableThat()
                     .withCauseInstanceOf(ConsensusException.Overloaded.class);

@@ -25,7 +25,7 @@ class PartitionDirectoryTest extends PartitionedTest {
 
     /** Stops all nodes, and deletes the directory on them. */
     private void loseDirectory() {
-        int[] holders = numbers(cluster.awaitPlacement(any -> true).directory().holders());
+        int[] holders = numbers(cluster.awaitPlacement(_ -> true).directory().holders());
         cluster.running().forEach(cluster::crash);
         for (int node : holders) {
             cluster.offline(node, storage -> storage.removeGroup(cluster.group(-1)));
@@ -87,12 +87,12 @@ class PartitionDirectoryTest extends PartitionedTest {
     private byte[] backupDuringTheFounding() {
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, group, _) ->
                         group.contains("-of-") ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
         cluster.want(1, 2, 3);
         cluster.boot(1, 2, 3);
         cluster.awaitPlacement(
-                placement -> !placement.partitions().get(0).joining().isEmpty());
+                placement -> !placement.partitions().getFirst().joining().isEmpty());
         byte[] old = cluster.backup(-1);
         cluster.simulation.network().unfilter();
         return old;
@@ -118,17 +118,17 @@ class PartitionDirectoryTest extends PartitionedTest {
     void oneFromBeforeTheFoundingDoesNotReplaceALostPartition() {
         prepare(2);
         cluster.want(1, 2, 3);
-        cluster.settings = (number, builder) -> builder.copies(1).stateMachine(partition -> {
+        cluster.settings = (_, builder) -> builder.copies(1).stateMachine(_ -> {
             throw new IOException("not yet");
         });
         cluster.boot(1, 2, 3);
         cluster.awaitPlacement(
-                placement -> !placement.partitions().get(0).joining().isEmpty());
+                placement -> !placement.partitions().getFirst().joining().isEmpty());
         byte[] old = cluster.backup(-1);
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
         cluster.crash(1, 2, 3);
         cluster.boot(1, 2, 3);
-        int holder = numbers(cluster.awaitSettled().partitions().get(0).holders())[0];
+        int holder = numbers(cluster.awaitSettled().partitions().getFirst().holders())[0];
         addToAll(cluster.member(1), 1);
         loseDirectory();
         cluster.wipe(holder);
@@ -144,7 +144,7 @@ class PartitionDirectoryTest extends PartitionedTest {
     void oneFromDuringTheFoundingDoesNotBringBackAGroupThatWasReplaced() {
         prepare(2);
         AtomicBoolean mayEnd = new AtomicBoolean();
-        cluster.settings = (number, builder) -> builder.copies(1).stateMachine(partition -> {
+        cluster.settings = (_, builder) -> builder.copies(1).stateMachine(partition -> {
             if (partition == 1 && !mayEnd.get()) {
                 throw new IOException("not yet");
             }
@@ -153,18 +153,18 @@ class PartitionDirectoryTest extends PartitionedTest {
         cluster.want(1, 2, 3, 4);
         cluster.boot(1, 2, 3, 4);
         Placement begun = cluster.awaitPlacement(placement -> identities(placement)
-                .get(0)
+                .getFirst()
                 .filter(identity -> identity.groupId() != 0)
                 .isPresent());
         byte[] old = cluster.backup(-1);
-        int replaced = numbers(holders(begun).get(0))[0];
+        int replaced = numbers(holders(begun).getFirst())[0];
         int[] others =
                 IntStream.rangeClosed(1, 4).filter(node -> node != replaced).toArray();
         cluster.crash(replaced);
         cluster.want(others);
         mayEnd.set(true);
         Placement before = cluster.awaitSettled();
-        assertThat(identities(before).get(0)).isNotEqualTo(identities(begun).get(0));
+        assertThat(identities(before).getFirst()).isNotEqualTo(identities(begun).getFirst());
         addToAll(cluster.member(others[0]), 1);
 
         loseDirectory();
@@ -173,7 +173,7 @@ class PartitionDirectoryTest extends PartitionedTest {
         cluster.boot(1, 2, 3, 4);
         cluster.run(10_000);
         assertThat(cluster.on(replaced).replicas()).isEmpty();
-        assertThat(identities(cluster.awaitPlacement(any -> true))).isEqualTo(identities(before));
+        assertThat(identities(cluster.awaitPlacement(_ -> true))).isEqualTo(identities(before));
         addToAll(cluster.client(others[0]), 2);
     }
 
@@ -222,7 +222,7 @@ class PartitionDirectoryTest extends PartitionedTest {
         cluster.run(10_000);
         assertThat(cluster.on(4).directory().orElseThrow().standing().phase()).isEqualTo(Standing.Phase.RESTORED);
         assertThat(cluster.on(4).advice().orElseThrow()).contains("orders.directory");
-        assertThat(cluster.awaitPlacement(any -> true).directory().identity())
+        assertThat(cluster.awaitPlacement(_ -> true).directory().identity())
                 .isEqualTo(before.directory().identity());
     }
 }

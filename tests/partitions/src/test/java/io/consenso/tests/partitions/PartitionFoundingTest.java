@@ -72,13 +72,13 @@ class PartitionFoundingTest extends PartitionedTest {
     void callsBeforeTheFoundingWaitAndKeepTheirOrder() {
         prepare(1);
         cluster.want(1);
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
         cluster.boot(1);
         PartitionedCluster.Caller client = cluster.client(1);
         List<CompletableFuture<Long>> replies = new ArrayList<>();
         client.process()
                 .run(() -> IntStream.range(0, 5)
-                        .forEach(call -> replies.add(
+                        .forEach(_ -> replies.add(
                                 client.calls().of("key").typed(Tally.SCHEMA).propose(1L))));
         assertThat(replies).extracting(cluster::await).containsExactly(1L, 2L, 3L, 4L, 5L);
     }
@@ -89,12 +89,12 @@ class PartitionFoundingTest extends PartitionedTest {
         prepare(2);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, group, _) ->
                         group.equals(cluster.group(1)) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
         cluster.want(1, 2, 3);
         cluster.boot(1, 2, 3);
         cluster.awaitPlacement(
-                placement -> placement.partitions().get(0).identity().isPresent());
+                placement -> placement.partitions().getFirst().identity().isPresent());
         assertThatThrownBy(() -> cluster.await(cluster.member(1).add(0)))
                 .hasCauseInstanceOf(ConsensusException.NotLeader.class);
         assertThatThrownBy(() -> cluster.backup(0)).hasCauseInstanceOf(ConsensusException.NotLeader.class);
@@ -129,7 +129,7 @@ class PartitionFoundingTest extends PartitionedTest {
         prepare(1);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, group, _) ->
                         group.equals(cluster.group(0)) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
         cluster.want(1, 2, 3);
         cluster.boot(1, 2, 3);

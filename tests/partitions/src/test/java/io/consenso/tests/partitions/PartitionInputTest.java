@@ -87,7 +87,7 @@ class PartitionInputTest extends PartitionedTest {
     void anotherNumberOfPartitionsLater() {
         prepare(2);
         Placement before = cluster.found(1, 2, 3);
-        cluster.settings = (number, builder) -> builder.partitions(5);
+        cluster.settings = (_, builder) -> builder.partitions(5);
         cluster.crash(3);
         cluster.want(1, 2, 3, 4);
         cluster.boot(3, 4);
@@ -97,14 +97,14 @@ class PartitionInputTest extends PartitionedTest {
         cluster.run(5_000);
         assertThat(cluster.on(4).health().isReady()).isFalse();
         assertThat(cluster.node(4).storage().groups()).isEmpty();
-        assertThat(holders(cluster.awaitPlacement(any -> true))).isEqualTo(holders(before));
+        assertThat(holders(cluster.awaitPlacement(_ -> true))).isEqualTo(holders(before));
     }
 
     @Test
     @Tag("long")
     void aListThatShrinksTooFarMovesNothing() {
         prepare(2);
-        cluster.settings = (number, builder) -> builder.drainTimeout(Duration.ofSeconds(5));
+        cluster.settings = (_, builder) -> builder.drainTimeout(Duration.ofSeconds(5));
         cluster.found(1, 2, 3);
         cluster.want(1, 2);
         cluster.await(cluster.stop(3));
@@ -130,7 +130,7 @@ class PartitionInputTest extends PartitionedTest {
     void aFailingFactoryIsReportedAndTriedAgain() {
         prepare(1);
         AtomicBoolean fails = new AtomicBoolean(true);
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+        cluster.settings = (number, builder) -> builder.stateMachine(_ -> {
             if (number == 2 && fails.get()) {
                 throw new IOException("no room");
             }
@@ -166,7 +166,7 @@ class PartitionInputTest extends PartitionedTest {
         GroupCalls first = cluster.on(1).partition(0);
         assertThatThrownBy(() -> cluster.on(1).partition(2))
                 .hasMessage("the partitions have the numbers 0 to 1, not 2");
-        assertThatThrownBy(() -> first.consume("a b", event -> {})).hasMessageContaining("the name of a consumer");
+        assertThatThrownBy(() -> first.consume("a b", _ -> {})).hasMessageContaining("the name of a consumer");
         cluster.await(cluster.stop(1));
         assertThat(first.propose(Bytes.EMPTY)).isCompletedExceptionally();
     }

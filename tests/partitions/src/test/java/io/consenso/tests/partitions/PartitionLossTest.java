@@ -27,7 +27,7 @@ class PartitionLossTest extends PartitionedTest {
         cluster.crash(1, 4);
         addToAll(cluster.client(2), 1);
         cluster.run(20_000);
-        Placement after = cluster.awaitPlacement(any -> true);
+        Placement after = cluster.awaitPlacement(_ -> true);
         assertThat(holders(after)).isEqualTo(holders(before));
         assertThat(after.partitions()).allMatch(partition -> partition.joining().isEmpty());
         assertThat(after.nodes())
@@ -44,12 +44,12 @@ class PartitionLossTest extends PartitionedTest {
     @Test
     void copiesLeaveASilentNodeIfTheOperatorHasSetATime() {
         prepare(4);
-        cluster.settings = (number, builder) -> builder.moveFromSilentNodeAfter(Duration.ofSeconds(10));
+        cluster.settings = (_, builder) -> builder.moveFromSilentNodeAfter(Duration.ofSeconds(10));
         cluster.found(1, 2, 3, 4);
         addToAll(cluster.member(1), 1);
         cluster.crash(4);
         cluster.run(9_000);
-        assertThat(cluster.awaitPlacement(any -> true).partitions())
+        assertThat(cluster.awaitPlacement(_ -> true).partitions())
                 .allMatch(partition -> partition.target().equals(partition.holders()));
         cluster.awaitPlacement(placement -> placement.nodes().get(3).copies() == 0);
         cluster.boot(4);
@@ -65,20 +65,21 @@ class PartitionLossTest extends PartitionedTest {
     void copiesLeaveTheSilentLeaderOfAPartitionThatSleeps() {
         prepare(1);
         cluster.options.sleepAfter(Duration.ofSeconds(1));
-        cluster.settings = (number, builder) -> builder.moveFromSilentNodeAfter(Duration.ofSeconds(2));
-        PeerId leader = cluster.found(1, 2, 3, 4).partitions().get(0).leader().orElseThrow();
+        cluster.settings = (_, builder) -> builder.moveFromSilentNodeAfter(Duration.ofSeconds(2));
+        PeerId leader =
+                cluster.found(1, 2, 3, 4).partitions().getFirst().leader().orElseThrow();
         cluster.run(3_000);
         cluster.simulation.network().disconnectHints(0);
         cluster.crash(PartitionedCluster.number(leader));
         cluster.run(15_000);
-        assertThat(holders(cluster.awaitPlacement(any -> true)).get(0)).doesNotContain(leader);
+        assertThat(holders(cluster.awaitPlacement(_ -> true)).getFirst()).doesNotContain(leader);
     }
 
     @Test
     void anIdlePartitionSleepsOnWhileOnlyTheAutopilotOfItsLeaderIsSilent() {
         prepare(1);
         cluster.options.sleepAfter(Duration.ofSeconds(1));
-        PeerId leader = cluster.found(1, 2, 3).partitions().get(0).leader().orElseThrow();
+        PeerId leader = cluster.found(1, 2, 3).partitions().getFirst().leader().orElseThrow();
         cluster.run(3_000);
         long asleep = framesOfPartition();
         cluster.run(5_000);
@@ -86,7 +87,7 @@ class PartitionLossTest extends PartitionedTest {
 
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> from.equals(leader) && group.contains("autopilot")
+                .filter((from, _, group, _) -> from.equals(leader) && group.contains("autopilot")
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.run(8_000);
@@ -131,7 +132,7 @@ class PartitionLossTest extends PartitionedTest {
         cluster.wipe(3);
         cluster.boot(3);
         cluster.run(10_000);
-        assertThat(holders(cluster.awaitPlacement(any -> true)).get(0))
+        assertThat(holders(cluster.awaitPlacement(_ -> true)).getFirst())
                 .containsExactly(PartitionedCluster.n(1), PartitionedCluster.n(2));
         cluster.awaitSettled();
         assertThat(cluster.deletions()).contains("n3 " + cluster.group(0));
@@ -142,7 +143,7 @@ class PartitionLossTest extends PartitionedTest {
     void aLostDiskIsFilledAgainWhileThePartitionSleeps() {
         prepare(1);
         cluster.options.sleepAfter(Duration.ofSeconds(1));
-        PeerId leader = cluster.found(1, 2, 3).partitions().get(0).leader().orElseThrow();
+        PeerId leader = cluster.found(1, 2, 3).partitions().getFirst().leader().orElseThrow();
         cluster.run(3_000);
         cluster.simulation.network().disconnectHints(0);
         cluster.wipe(PartitionedCluster.number(leader));
@@ -181,11 +182,11 @@ class PartitionLossTest extends PartitionedTest {
     @Test
     void aPartitionWithoutAnyDiskWaitsForItsBackup() {
         prepare(2);
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
         Placement before = cluster.found(1, 2, 3);
         addToAll(cluster.member(1), 1);
         byte[] backup = cluster.backup(0);
-        int holder = numbers(before.partitions().get(0).holders())[0];
+        int holder = numbers(before.partitions().getFirst().holders())[0];
         int other = holder % 3 + 1;
         addToAll(cluster.member(other), 2);
         cluster.wipe(holder);
@@ -202,7 +203,7 @@ class PartitionLossTest extends PartitionedTest {
         cluster.boot(third);
         cluster.awaitSettled();
         assertThat(cluster.await(cluster.client(other).add(0))).isEqualTo(2);
-        cluster.until(() -> cluster.await(cluster.member(other).read(0).exceptionally(failure -> 0L)) == 2);
+        cluster.until(() -> cluster.await(cluster.member(other).read(0).exceptionally(_ -> 0L)) == 2);
     }
 
     @Test
@@ -216,7 +217,7 @@ class PartitionLossTest extends PartitionedTest {
         cluster.boot(4);
         awaitAdvice(1, "have a restored backup");
         cluster.run(5_000);
-        assertThat(identities(cluster.awaitPlacement(any -> true))).isEqualTo(identities(before));
+        assertThat(identities(cluster.awaitPlacement(_ -> true))).isEqualTo(identities(before));
         assertThat(cluster.deletions()).isEmpty();
         addToAll(cluster.member(4), 2);
     }

@@ -33,9 +33,9 @@ class PartitionMistakesTest extends PartitionedTest {
     @Test
     void twoPartitionsNeverShareAStateMachine() {
         prepare(2);
-        cluster.settings = (number, builder) -> {
+        cluster.settings = (_, builder) -> {
             Tally shared = new Tally();
-            builder.stateMachine(partition -> shared);
+            builder.stateMachine(_ -> shared);
         };
         cluster.want(1, 2, 3);
         cluster.boot(1, 2, 3);
@@ -47,8 +47,8 @@ class PartitionMistakesTest extends PartitionedTest {
     void aCopyThatReturnsNeverGetsTheStateMachineOfTheDeletedOne() {
         prepare(1);
         Map<Integer, Tally> kept = new HashMap<>();
-        cluster.settings = (number, builder) ->
-                builder.stateMachine(partition -> kept.computeIfAbsent(number, first -> new Tally()));
+        cluster.settings =
+                (number, builder) -> builder.stateMachine(_ -> kept.computeIfAbsent(number, _ -> new Tally()));
         cluster.found(1, 2, 3);
         addToAll(cluster.member(1), 1);
         cluster.found(new int[] {1, 2, 4}, 4);
@@ -64,7 +64,7 @@ class PartitionMistakesTest extends PartitionedTest {
         prepare(1);
         cluster.found(1, 2, 3);
         AtomicBoolean fails = new AtomicBoolean(true);
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+        cluster.settings = (_, builder) -> builder.stateMachine(_ -> {
             if (fails.get()) {
                 throw new AssertionError("not written yet");
             }
@@ -83,7 +83,7 @@ class PartitionMistakesTest extends PartitionedTest {
         prepare(1);
         cluster.found(1, 2, 3);
         AtomicBoolean fails = new AtomicBoolean(true);
-        cluster.settings = (number, builder) -> builder.listener(partition -> {
+        cluster.settings = (_, builder) -> builder.listener(_ -> {
             if (fails.get()) {
                 throw new OutOfMemoryError("no thread");
             }
@@ -102,7 +102,7 @@ class PartitionMistakesTest extends PartitionedTest {
         prepare(1);
         cluster.found(1, 2, 3);
         AtomicBoolean fails = new AtomicBoolean(true);
-        cluster.settings = (number, builder) -> builder.listener(partition -> {
+        cluster.settings = (_, builder) -> builder.listener(_ -> {
             if (fails.get()) {
                 throw new AssertionError("not written yet");
             }
@@ -121,7 +121,7 @@ class PartitionMistakesTest extends PartitionedTest {
         prepare(1);
         cluster.found(1, 2, 3);
         CompletableFuture<Boolean> released = new CompletableFuture<>();
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+        cluster.settings = (number, builder) -> builder.stateMachine(_ -> {
             cluster.node(number).host().await(released, PartitionedCluster.LONG.toNanos());
             return new Tally();
         });
@@ -143,7 +143,7 @@ class PartitionMistakesTest extends PartitionedTest {
         List<Throwable> refusals = new ArrayList<>();
         cluster.until(() -> {
             member.process().run(() -> {
-                var unused = member.calls().partition(0).feedEnd().whenComplete((end, failure) -> {
+                var _ = member.calls().partition(0).feedEnd().whenComplete((_, failure) -> {
                     if (failure == null) {
                         member.process().host().await(released, PartitionedCluster.LONG.toNanos());
                     } else {
@@ -153,7 +153,7 @@ class PartitionMistakesTest extends PartitionedTest {
             });
             return !refusals.isEmpty();
         });
-        assertThat(refusals.get(0)).isInstanceOf(ConsensusException.Overloaded.class);
+        assertThat(refusals.getFirst()).isInstanceOf(ConsensusException.Overloaded.class);
         assertThat(cluster.on(1).health().problem().orElse("")).contains("callbacks");
         released.complete(true);
         cluster.awaitSettled();

@@ -29,15 +29,14 @@ class PartitionMovesTest extends PartitionedTest {
     private void growAndShrink() {
         cluster.useZones();
         List<Integer> voters = new ArrayList<>();
-        cluster.settings =
-                cluster.settings.andThen((number, builder) -> builder.listener(partition -> new ReplicaListener() {
-                    @Override
-                    public void onMembership(Membership members) {
-                        if (members.index() > 0) {
-                            voters.add(members.voters().size());
-                        }
-                    }
-                }));
+        cluster.settings = cluster.settings.andThen((_, builder) -> builder.listener(_ -> new ReplicaListener() {
+            @Override
+            public void onMembership(Membership members) {
+                if (members.index() > 0) {
+                    voters.add(members.voters().size());
+                }
+            }
+        }));
         cluster.found(1, 2, 3);
         List<Load> loads = List.of(
                 new Load(
@@ -90,7 +89,7 @@ class PartitionMovesTest extends PartitionedTest {
         // The replacement is not decided, because n4 does not catch up.
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> to.equals(PartitionedCluster.n(4)) && group.equals(cluster.group(0))
+                .filter((_, to, group, _) -> to.equals(PartitionedCluster.n(4)) && group.equals(cluster.group(0))
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.want(1, 2, 4);
@@ -134,7 +133,7 @@ class PartitionMovesTest extends PartitionedTest {
         cluster.until(() -> {
             member.process()
                     .run(() -> IntStream.range(0, 3)
-                            .forEach(call -> replies.add(member.calls()
+                            .forEach(_ -> replies.add(member.calls()
                                     .partition(0)
                                     .typed(Tally.SCHEMA)
                                     .propose(1L))));
@@ -208,7 +207,7 @@ class PartitionMovesTest extends PartitionedTest {
         cluster.found(1, 2, 3, 4, 5);
         addToAll(cluster.member(1), 1);
         for (int copies : new int[] {5, 2}) {
-            cluster.settings = (number, builder) -> builder.copies(copies);
+            cluster.settings = (_, builder) -> builder.copies(copies);
             cluster.crash(1, 2, 3, 4, 5);
             cluster.boot(1, 2, 3, 4, 5);
             assertThat(holders(cluster.awaitSettled())).allMatch(nodes -> nodes.size() == copies);
@@ -222,7 +221,7 @@ class PartitionMovesTest extends PartitionedTest {
         prepare(40);
         cluster.found(1, 2, 3, 4, 5, 6);
         List<Integer> lengths = new ArrayList<>();
-        cluster.simulation.network().filter((from, to, group, frame) -> {
+        cluster.simulation.network().filter((_, _, group, frame) -> {
             if (group.endsWith("partitions/orders")) {
                 lengths.add(frame.length());
             }

@@ -52,7 +52,7 @@ class PartitionOverloadTest extends PartitionedTest {
     private PartitionedCluster.Caller start(boolean isClient) {
         prepare(2);
         Duration cost = Duration.ofSeconds(1).dividedBy(CAPACITY);
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> new Tally() {
+        cluster.settings = (number, builder) -> builder.stateMachine(_ -> new Tally() {
             @Override
             protected Long apply(Long command, CommandContext<Long, Long> context) {
                 cluster.node(number).takes(cost);
@@ -89,7 +89,7 @@ class PartitionOverloadTest extends PartitionedTest {
         assertThat(peak.stream()
                         .filter(CompletableFuture::isCompletedExceptionally)
                         .map(reply -> reply.handle(
-                                        (value, failure) -> failure.getClass().getName())
+                                        (_, failure) -> failure.getClass().getName())
                                 .join())
                         .distinct())
                 .containsExactly(ConsensusException.Overloaded.class.getName());
@@ -99,7 +99,7 @@ class PartitionOverloadTest extends PartitionedTest {
         List<CompletableFuture<Long>> replies = new ArrayList<>();
         for (int i = 0; i < rate * seconds; i++) {
             replies.add(request.get());
-            var unused = replies.get(i).thenRun(() -> successes++);
+            var _ = replies.get(i).thenRun(() -> successes++);
             cluster.run(1_000 / rate);
         }
         return replies;

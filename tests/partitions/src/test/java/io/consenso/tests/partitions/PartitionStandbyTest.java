@@ -34,7 +34,7 @@ class PartitionStandbyTest {
                 .partitions(1)
                 .copies(1)
                 .engine(Raft.engine())
-                .stateMachine(partition -> new Tally());
+                .stateMachine(_ -> new Tally());
         try (Node node =
                 Node.start(NettyTransport.bind(PeerId.of("a"), list), RocksStorage.at(directory.resolve("a")))) {
             assertThatIllegalArgumentException()

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PartitionTrialTest extends PartitionedTest {
     private Trial<Tally> trial() {
-        return Trial.ofPartitions(engine(), partition -> new Tally())
-                .workload((random, client) -> random.nextBoolean()
+        return Trial.ofPartitions(engine(), _ -> new Tally())
+                .workload((random, _) -> random.nextBoolean()
                         ? Workload.Request.query("", Bytes.EMPTY)
                         : Workload.Request.command("", Tally.SCHEMA, random.nextInt(8) == 0 ? -500L : 1L))
                 .clients(2)

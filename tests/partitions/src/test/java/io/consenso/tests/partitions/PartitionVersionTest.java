@@ -76,13 +76,12 @@ class PartitionVersionTest extends PartitionedTest {
         assertThat(all().boxed().flatMap(this::copies).map(copy -> copy.status().version()))
                 .containsOnly(expected);
         assertThat(copies(-1).map(copy -> copy.status().version())).containsOnly(new Version(expected.library(), 1));
-        assertThat(cluster.awaitPlacement(any -> true).version()).contains(expected);
+        assertThat(cluster.awaitPlacement(_ -> true).version()).contains(expected);
     }
 
     private void assertHeldBack(String reason) {
         assertVersion(OLD);
-        assertThat(cluster.awaitPlacement(any -> true).versionAdvice().orElse(""))
-                .contains(reason);
+        assertThat(cluster.awaitPlacement(_ -> true).versionAdvice().orElse("")).contains(reason);
     }
 
     private Version raise() {
@@ -145,7 +144,7 @@ class PartitionVersionTest extends PartitionedTest {
     void aCopyThatHaltsUnderTheNewBuildHoldsAllPartitionsUntilItIsCorrected() {
         found();
         restart(NEW, 1, 2, 4);
-        cluster.settings = cluster.settings.andThen((number, builder) -> builder.stateMachine(partition -> new Tally() {
+        cluster.settings = cluster.settings.andThen((_, builder) -> builder.stateMachine(_ -> new Tally() {
             @Override
             protected Long apply(Long command, CommandContext<Long, Long> context) {
                 throw new LinkageError("a class is missing");
@@ -155,8 +154,7 @@ class PartitionVersionTest extends PartitionedTest {
         upgraded.add(3);
         cluster.boot(3);
         assertHeldBack("is not ready on n3");
-        cluster.settings =
-                cluster.settings.andThen((number, builder) -> builder.stateMachine(partition -> new Tally()));
+        cluster.settings = cluster.settings.andThen((_, builder) -> builder.stateMachine(_ -> new Tally()));
         restart(NEW, 3);
         assertVersion(NEW);
     }

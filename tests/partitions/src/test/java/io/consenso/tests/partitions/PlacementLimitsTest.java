@@ -95,7 +95,7 @@ class PlacementLimitsTest extends PartitionedTest {
         foundOnVolumes(4, 1, 2, 3);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> from.equals(n(1)) && group.matches("orders.*-of-4")
+                .filter((from, _, group, _) -> from.equals(n(1)) && group.matches("orders.*-of-4")
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         List<CompletableFuture<Long>> replies = cluster.on(1).replicas().values().stream()
@@ -110,7 +110,7 @@ class PlacementLimitsTest extends PartitionedTest {
         cluster.want(1, 4, 5);
         cluster.boot(4, 5);
         // Space does not return when the other partitions leave.
-        volumeBytes.replaceAll((node, bytes) -> 0L);
+        volumeBytes.replaceAll((_, _) -> 0L);
 
         cluster.awaitSettled();
         all().forEach(partition ->
@@ -154,18 +154,18 @@ class PlacementLimitsTest extends PartitionedTest {
         PaddedTally.found(cluster, 1, 2, 3);
         cluster.found(new int[] {1, 2, 3, 4, 5}, 4, 5);
         cluster.want(1, 2, 4, 5);
-        Placement moving =
-                cluster.awaitPlacement(now -> !now.partitions().get(0).joining().isEmpty());
-        int silent = numbers(moving.partitions().get(0).joining())[0];
+        Placement moving = cluster.awaitPlacement(
+                now -> !now.partitions().getFirst().joining().isEmpty());
+        int silent = numbers(moving.partitions().getFirst().joining())[0];
         cluster.crash(silent);
 
-        cluster.awaitPlacement(now -> holders(now).get(0).equals(List.of(n(1), n(2), n(silent == 4 ? 5 : 4))));
+        cluster.awaitPlacement(now -> holders(now).getFirst().equals(List.of(n(1), n(2), n(silent == 4 ? 5 : 4))));
     }
 
     @Test
     void fourCopiesInThreeZonesRunButAreReported() {
         prepare(1);
-        cluster.settings = (number, builder) -> builder.copies(4);
+        cluster.settings = (_, builder) -> builder.copies(4);
         cluster.useZones();
 
         assertThat(cluster.found(1, 2, 3, 4).advice())
@@ -199,7 +199,7 @@ class PlacementLimitsTest extends PartitionedTest {
         cluster.until(() -> cluster.on(4).replicas().size() == 2);
         Placement before = cluster.awaitSettled();
         int broken = cluster.on(4).replicas().firstKey();
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+        cluster.settings = (_, builder) -> builder.stateMachine(partition -> {
             if (partition == broken) {
                 throw new IllegalStateException("not yet");
             }
@@ -211,6 +211,6 @@ class PlacementLimitsTest extends PartitionedTest {
         cluster.boot(4);
         cluster.run(8_000);
 
-        assertThat(holders(cluster.awaitPlacement(any -> true))).isEqualTo(holders(before));
+        assertThat(holders(cluster.awaitPlacement(_ -> true))).isEqualTo(holders(before));
     }
 }

@@ -93,7 +93,7 @@ class RealPartitionsTest {
         Partitions partitions = Partitions.builder("orders")
                 .partitions(COUNT)
                 .engine(Raft.engine())
-                .stateMachine(partition -> new Sum())
+                .stateMachine(_ -> new Sum())
                 .options(ReplicaOptions.builder()
                         .servesClients(true)
                         .requestTimeout(Duration.ofMinutes(1))

@@ -31,10 +31,10 @@ class RecoveredPartitionTest extends PartitionedTest {
 
     private void recover(int number, int... partitions) {
         SimulatedNode process = cluster.node(number);
-        process.program(started -> {});
+        process.program(_ -> {});
         process.restart();
         cluster.await(process.call(() -> {
-            try (Node node = Node.start(process.transport(), self -> process.storage(), process.host())) {
+            try (Node node = Node.start(process.transport(), _ -> process.storage(), process.host())) {
                 for (int partition : partitions) {
                     new SurvivingReplica(node, cluster.group(partition), engine()).continueAlone("alice");
                 }

@@ -54,7 +54,7 @@ class RefillTest extends PartitionedTest {
         cluster.wipe(1);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> to.equals(n(1)) && group.equals(cluster.group(-1))
+                .filter((_, to, group, _) -> to.equals(n(1)) && group.equals(cluster.group(-1))
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.boot(1);
@@ -64,8 +64,8 @@ class RefillTest extends PartitionedTest {
         }
         assertThat(cluster.on(1).replicas())
                 .hasSize(cluster.count)
-                .allSatisfy((partition, replica) ->
-                        assertThat(replica.health().isReady()).isTrue());
+                .allSatisfy(
+                        (_, replica) -> assertThat(replica.health().isReady()).isTrue());
         cluster.simulation.network().unfilter();
         cluster.awaitReady(1);
         replaceEachDisk();
@@ -86,11 +86,11 @@ class RefillTest extends PartitionedTest {
     @Test
     void theNodesDisagree() {
         foundThreeZones();
-        cluster.settings = cluster.settings.andThen((number, builder) -> builder.copies(2));
+        cluster.settings = cluster.settings.andThen((_, builder) -> builder.copies(2));
         cluster.want(1, 2, 3, 4);
         cluster.boot(4);
         awaitAdvice(1, "start all processes with the same number");
-        cluster.settings = cluster.settings.andThen((number, builder) -> builder.copies(3));
+        cluster.settings = cluster.settings.andThen((_, builder) -> builder.copies(3));
         replaceEachDisk();
     }
 
@@ -112,10 +112,11 @@ class RefillTest extends PartitionedTest {
         cluster.wipe(4);
         cluster.boot(4);
         cluster.run(20_000);
-        Placement after = cluster.awaitPlacement(any -> true);
+        Placement after = cluster.awaitPlacement(_ -> true);
         List<PeerId> all = List.of(n(2), n(3), n(4));
         assertThat(Stream.of(
-                        after.partitions().get(0).holders(), after.directory().holders()))
+                        after.partitions().getFirst().holders(),
+                        after.directory().holders()))
                 .as(cluster::describe)
                 .containsOnly(all);
     }
@@ -141,7 +142,7 @@ class RefillTest extends PartitionedTest {
     private void foundWithBrokenFourthNode(int count) {
         prepare(count);
         cluster.autopilots = cluster.autopilots.withInterval(Duration.ofMillis(20));
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+        cluster.settings = (number, builder) -> builder.stateMachine(_ -> {
             if (number == 4 && isBroken) {
                 throw new IOException("no space");
             }
@@ -195,7 +196,7 @@ class RefillTest extends PartitionedTest {
         cluster.boot(1);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, group, _) ->
                         group.startsWith("orders.") && !group.equals(cluster.group(-1)) && isRemovingFirstNode(group)
                                 ? FrameFilter.Verdict.DROP
                                 : FrameFilter.Verdict.DELIVER);
@@ -212,7 +213,7 @@ class RefillTest extends PartitionedTest {
         foundWithBrokenFourthNode(1);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> group.equals(cluster.group(0)) && isRemovingFirstNode(group)
+                .filter((_, _, group, _) -> group.equals(cluster.group(0)) && isRemovingFirstNode(group)
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.want(2, 3, 4);
@@ -220,7 +221,7 @@ class RefillTest extends PartitionedTest {
         cluster.runUntil(() -> isRemovingFirstNode(cluster.group(0)));
         cluster.want(1, 2, 3);
         cluster.awaitPlacement(
-                placement -> placement.partitions().get(0).joining().isEmpty());
+                placement -> placement.partitions().getFirst().joining().isEmpty());
 
         cluster.wipe(4);
         cluster.boot(4);
@@ -240,9 +241,9 @@ class RefillTest extends PartitionedTest {
         prepare(1);
         Placement before = cluster.found(1, 2, 3);
         PeerId controller = before.directory().leader().orElseThrow();
-        PeerId leader = before.partitions().get(0).leader().orElseThrow();
+        PeerId leader = before.partitions().getFirst().leader().orElseThrow();
         assertThat(leader).isNotEqualTo(controller);
-        cluster.simulation.network().filter((from, to, group, frame) -> {
+        cluster.simulation.network().filter((from, to, group, _) -> {
             boolean tellsOfChange = to.equals(controller)
                     && !from.equals(n(4))
                     && (group.equals(cluster.group(0)) || group.endsWith("partitions/orders"))
@@ -289,7 +290,7 @@ class RefillTest extends PartitionedTest {
     @Test
     void anotherOfFiveCopiesIsSilent() {
         prepare(2);
-        cluster.settings = (number, builder) -> builder.copies(5);
+        cluster.settings = (_, builder) -> builder.copies(5);
         cluster.found(1, 2, 3, 4, 5);
         cluster.crash(5);
         cluster.wipe(4);
@@ -357,14 +358,14 @@ class RefillTest extends PartitionedTest {
         cluster.wipe(1);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> to.equals(n(1)) && group.equals(cluster.group(-1))
+                .filter((_, to, group, _) -> to.equals(n(1)) && group.equals(cluster.group(-1))
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.boot(1);
         assertReadyOnlyWith(3, 1, 5_000);
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> to.equals(n(1)) && !group.contains("-of-")
+                .filter((_, to, group, _) -> to.equals(n(1)) && !group.contains("-of-")
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         assertReadyOnlyWith(3, 1, 2_000);
@@ -432,7 +433,7 @@ class RefillTest extends PartitionedTest {
     void onlySomeNodesWantMoreCopies() {
         prepare(2);
         cluster.found(1, 2, 3, 4, 5);
-        cluster.settings = (number, builder) -> builder.copies(5);
+        cluster.settings = (_, builder) -> builder.copies(5);
         for (int node : List.of(5, 4, 3, 2)) {
             cluster.crash(node);
             cluster.boot(node);
@@ -451,7 +452,7 @@ class RefillTest extends PartitionedTest {
     @Test
     void aNodeThatJoinsDoesNotWaitForOneThatNeverComes() {
         prepare(2);
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
         cluster.found(1);
         cluster.want(1, 2, 3);
         cluster.run(1_000);
@@ -461,7 +462,7 @@ class RefillTest extends PartitionedTest {
     }
 
     private void restartWithCopies(int copies, int... nodes) {
-        cluster.settings = cluster.settings.andThen((number, builder) -> builder.copies(copies));
+        cluster.settings = cluster.settings.andThen((_, builder) -> builder.copies(copies));
         cluster.crash(nodes);
         cluster.boot(nodes);
         awaitAdvice(nodes[0], copies + " copies need " + copies + " nodes");
@@ -479,7 +480,7 @@ class RefillTest extends PartitionedTest {
     @Test
     void theNodesForMoreCopiesComeOneAfterAnother() {
         prepare(2);
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
         cluster.found(1);
         restartWithCopies(3, 1);
         cluster.want(1, 2, 3);
@@ -510,7 +511,7 @@ class RefillTest extends PartitionedTest {
         restoreDirectory(cluster.backup(-1));
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, group, _) ->
                         group.equals(cluster.group(-1)) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
         cluster.boot(1, 2, 3);
         awaitAdvice(1, "makes no progress");

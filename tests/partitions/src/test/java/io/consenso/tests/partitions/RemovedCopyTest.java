@@ -47,7 +47,7 @@ class RemovedCopyTest extends PartitionedTest {
     private void cut(int partition) {
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> group.equals(cluster.group(partition))
+                .filter((_, _, group, _) -> group.equals(cluster.group(partition))
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
     }
@@ -148,13 +148,13 @@ class RemovedCopyTest extends PartitionedTest {
 
     @Test
     void aCopyThatCannotArriveIsNoLoss() {
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+        cluster.settings = (_, builder) -> builder.stateMachine(_ -> {
             throw new IOException("no space");
         });
         cluster.want(2, 3, 4);
         cluster.boot(4);
         awaitAdvice(4, "no space");
-        cluster.settings = (number, builder) -> {};
+        cluster.settings = (_, _) -> {};
 
         assertReadySoonWithoutTheDirectory(4);
     }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 class ReplacedCopyTest extends PartitionedTest {
     private int foundOneCopy() {
         prepare(1);
-        cluster.settings = (number, builder) -> builder.copies(1);
-        int holder = numbers(holders(cluster.found(1, 2, 3, 4)).get(0))[0];
+        cluster.settings = (_, builder) -> builder.copies(1);
+        int holder = numbers(holders(cluster.found(1, 2, 3, 4)).getFirst())[0];
         addToAll(cluster.member(1), 1);
         return holder;
     }

@@ -51,7 +51,7 @@ class SetIdentityTest extends PartitionedTest {
                 return Partitions.builder(PartitionedCluster.NAME)
                         .partitions(cluster.count)
                         .engine(engine())
-                        .stateMachine(partition -> new Tally())
+                        .stateMachine(_ -> new Tally())
                         .options(ReplicaOptions.builder().servesClients(true).build())
                         .autopilot(cluster.autopilots)
                         .start(node, () -> SimulatedPartitions.addresses(OTHERS));
@@ -80,7 +80,7 @@ class SetIdentityTest extends PartitionedTest {
         assertThat(cluster.on(1).advice().orElse("")).contains("leads another directory");
         CompletableFuture<Long> command = cluster.member(1).add(0);
         cluster.run(5_000);
-        assertThat(command.exceptionally(failure -> 0L).getNow(0L)).isZero();
+        assertThat(command.exceptionally(_ -> 0L).getNow(0L)).isZero();
 
         cluster.crash(1);
         cluster.found(1, 2, 3);
@@ -120,7 +120,7 @@ class SetIdentityTest extends PartitionedTest {
         PartitionedCluster.Caller other = startRestored(otherSystem());
         SimulatedPartitions.addresses(OTHERS).forEach(client.process().transport()::connect);
         cluster.crash(1, 2, 3);
-        assertThat(cluster.await(client.add(1).exceptionally(failure -> 0L))).isZero();
+        assertThat(cluster.await(client.add(1).exceptionally(_ -> 0L))).isZero();
         assertThat(calls.health().problem().orElse("")).contains("other partitions");
 
         cluster.found(1, 2, 3);

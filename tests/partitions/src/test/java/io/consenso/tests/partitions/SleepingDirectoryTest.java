@@ -33,7 +33,7 @@ class SleepingDirectoryTest extends PartitionedTest {
         assertThat(cluster.simulation.network().sent(PartitionedCluster.NAME + ".directory"))
                 .isPositive()
                 .isEqualTo(sent);
-        PeerId first = leaders().get(0);
+        PeerId first = leaders().getFirst();
 
         cluster.simulation.network().disconnectHints(0);
         cluster.simulation.network().isolate(first);

@@ -32,10 +32,10 @@ class TestSystemTest extends PartitionedTest {
         SimulatedPartitions staging = new SimulatedPartitions(
                 cluster.simulation,
                 "staging",
-                (process, node) -> Partitions.builder("staging")
+                (_, node) -> Partitions.builder("staging")
                         .partitions(1)
                         .engine(engine())
-                        .stateMachine(partition -> new Tally())
+                        .stateMachine(_ -> new Tally())
                         .autopilot(cluster.autopilots)
                         .start(node, () -> SimulatedPartitions.addresses(nodes)));
         staging.offline(

@@ -46,7 +46,7 @@ class TypedPartitionsTest extends PartitionedTest {
     private <T> T await(Caller caller, Supplier<CompletableFuture<T>> call) {
         List<CompletableFuture<T>> sent = new ArrayList<>();
         caller.process().run(() -> sent.add(call.get()));
-        return cluster.await(sent.get(0));
+        return cluster.await(sent.getFirst());
     }
 
     @Test
@@ -72,7 +72,7 @@ class TypedPartitionsTest extends PartitionedTest {
     void oneCallConsumesAllPartitionsAlsoAfterTheyHaveMoved() {
         prepare(2);
         Map<EventPosition, Long> handled = new HashMap<>();
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
         cluster.afterStart = partitions ->
                 partitions.typed(Tally.SCHEMA).consumeAll("mail", event -> handled.put(event.next(), event.value()));
         cluster.found(1);
@@ -84,9 +84,9 @@ class TypedPartitionsTest extends PartitionedTest {
         cluster.until(() -> handled.size() == 4);
 
         assertThat(handled.values()).containsExactlyInAnyOrder(1L, 1L, 2L, 2L);
-        assertThatThrownBy(() -> cluster.on(2).consumeAll("mail", event -> {}))
+        assertThatThrownBy(() -> cluster.on(2).consumeAll("mail", _ -> {}))
                 .hasMessageContaining("already has the consumer mail");
-        assertThatThrownBy(() -> cluster.client(2).calls().consumeAll("mail", event -> {}))
+        assertThatThrownBy(() -> cluster.client(2).calls().consumeAll("mail", _ -> {}))
                 .isInstanceOf(ConsensusException.NotSupported.class);
     }
 
@@ -94,12 +94,12 @@ class TypedPartitionsTest extends PartitionedTest {
     void aRefusedConsumerRunsInNoPartition() {
         prepare(2);
         List<String> handled = new ArrayList<>();
-        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.settings = (_, builder) -> builder.copies(1);
         cluster.afterStart = partitions -> {
-            partitions.partition(1).consume("mail", event -> handled.add("second"));
-            assertThatThrownBy(() -> partitions.consumeAll("mail", event -> handled.add("refused")))
+            partitions.partition(1).consume("mail", _ -> handled.add("second"));
+            assertThatThrownBy(() -> partitions.consumeAll("mail", _ -> handled.add("refused")))
                     .hasMessageContaining("partition 1 already has");
-            partitions.partition(0).consume("mail", event -> handled.add("first"));
+            partitions.partition(0).consume("mail", _ -> handled.add("first"));
         };
         cluster.found(1);
         addToAll(cluster.member(1), 1);

@@ -38,7 +38,7 @@ class UnseenVoterTest extends PartitionedTest {
         prepare(2);
         Placement before = cluster.found(1, 2, 3, 4, 5, 6);
         controller = number(before.directory().leader().orElseThrow());
-        partition = holders(before).get(0).contains(n(controller)) ? 1 : 0;
+        partition = holders(before).getFirst().contains(n(controller)) ? 1 : 0;
         holders = holders(before).get(partition);
         leaving = number(holders.stream()
                 .filter(node -> !before.directory().holders().contains(node))
@@ -51,7 +51,7 @@ class UnseenVoterTest extends PartitionedTest {
                 .orElseThrow());
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((from, to, group, _) ->
                         isDropped(from, to, group) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
     }
 

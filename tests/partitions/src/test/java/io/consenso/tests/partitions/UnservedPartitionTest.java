@@ -26,8 +26,8 @@ class UnservedPartitionTest extends PartitionedTest {
     @Test
     void aLaterCallPointsToTheNodesOfThePartition() {
         prepare(1);
-        cluster.settings = (number, builder) -> builder.copies(1);
-        int holder = numbers(holders(cluster.found(1, 2, 3)).get(0))[0];
+        cluster.settings = (_, builder) -> builder.copies(1);
+        int holder = numbers(holders(cluster.found(1, 2, 3)).getFirst())[0];
         int other = holder % 3 + 1;
         cluster.crash(holder);
 

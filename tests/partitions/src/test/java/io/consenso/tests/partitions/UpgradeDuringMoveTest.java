@@ -87,7 +87,7 @@ class UpgradeDuringMoveTest extends PartitionedTest {
         cluster.settings = (number, builder) -> builder.options(cluster.options
                         .version(upgraded.contains(number) ? 2 : 1)
                         .build())
-                .stateMachine(partition -> upgraded.contains(number) ? new MigratingTally(number) : new Tally());
+                .stateMachine(_ -> upgraded.contains(number) ? new MigratingTally(number) : new Tally());
         cluster.found(1, 2, 3);
         return new Load(cluster, cluster.client(1), Duration.ofMillis(200), all());
     }
@@ -158,7 +158,7 @@ class UpgradeDuringMoveTest extends PartitionedTest {
         cluster.boot(4);
         awaitAdvice(1, "n4 only supports version 1 of the application");
         assertThat(cluster.on(4).health().isReady()).as(cluster::describe).isTrue();
-        assertThat(holders(cluster.awaitPlacement(any -> true))).containsExactly(List.of(n(1), n(2), n(3)));
+        assertThat(holders(cluster.awaitPlacement(_ -> true))).containsExactly(List.of(n(1), n(2), n(3)));
         upgrade(4);
         assertEnds(load);
     }

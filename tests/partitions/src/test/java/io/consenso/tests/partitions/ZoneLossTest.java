@@ -44,7 +44,7 @@ class ZoneLossTest extends PartitionedTest {
             addToAll(cluster.client(3), 2);
             cluster.run(5_000);
             addToAll(cluster.member(3), 3);
-            cluster.awaitPlacement(any -> true);
+            cluster.awaitPlacement(_ -> true);
             cluster.boot(zone);
             cluster.awaitSettled();
             addToAll(cluster.member(4), 4);
@@ -72,7 +72,7 @@ class ZoneLossTest extends PartitionedTest {
         List<String> zones = List.of("a", "b", "c", "c", "d", "a");
         List<Set<PeerId>> voters = new ArrayList<>();
         cluster.settings =
-                (number, builder) -> builder.zone(zones.get(number - 1)).listener(partition -> new ReplicaListener() {
+                (number, builder) -> builder.zone(zones.get(number - 1)).listener(_ -> new ReplicaListener() {
                     @Override
                     public void onMembership(Membership members) {
                         if (members.index() > 0) {
@@ -94,7 +94,7 @@ class ZoneLossTest extends PartitionedTest {
     private void replaceWithoutCatchingUp(int... wanted) {
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) -> to.equals(n(4)) && group.equals(cluster.group(0))
+                .filter((_, to, group, _) -> to.equals(n(4)) && group.equals(cluster.group(0))
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         cluster.want(wanted);
@@ -108,7 +108,7 @@ class ZoneLossTest extends PartitionedTest {
         cluster.found(1, 2, 3);
         cluster.crash(3);
         replaceWithoutCatchingUp(1, 2, 4);
-        assertThat(holders(cluster.awaitPlacement(any -> true))).containsExactly(List.of(n(1), n(2), n(3)));
+        assertThat(holders(cluster.awaitPlacement(_ -> true))).containsExactly(List.of(n(1), n(2), n(3)));
         cluster.simulation.network().unfilter();
         cluster.awaitSettled();
     }
@@ -117,15 +117,15 @@ class ZoneLossTest extends PartitionedTest {
     void aLeavingCopyHandsOverFirstAndCountsForTheHealthOfItsNode() {
         prepare(1);
         int leader = PartitionedCluster.number(
-                cluster.found(1, 2, 3).partitions().get(0).leader().orElseThrow());
+                cluster.found(1, 2, 3).partitions().getFirst().leader().orElseThrow());
         int[] staying = Stream.of(1, 2, 3)
                 .filter(node -> node != leader)
                 .mapToInt(node -> node)
                 .toArray();
         replaceWithoutCatchingUp(staying[0], staying[1], 4);
-        assertThat(cluster.awaitPlacement(any -> true)
+        assertThat(cluster.awaitPlacement(_ -> true)
                         .partitions()
-                        .get(0)
+                        .getFirst()
                         .leader()
                         .orElseThrow())
                 .isNotEqualTo(n(leader));

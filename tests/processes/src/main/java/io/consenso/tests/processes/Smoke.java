@@ -152,8 +152,8 @@ public final class Smoke implements Callable<Integer> {
         CommandLine line = new CommandLine(new Smoke());
         String names = names().stream().map(name -> "%n  " + name).collect(Collectors.joining());
         line.getCommandSpec().usageMessage().footer("%nScenarios:" + names);
-        line.setParameterExceptionHandler((e, arguments) -> complain(e));
-        line.setExecutionExceptionHandler((e, command, parsed) -> {
+        line.setParameterExceptionHandler((e, _) -> complain(e));
+        line.setExecutionExceptionHandler((e, _, _) -> {
             if (e instanceof IllegalArgumentException) {
                 return complain(e);
             }

@@ -149,7 +149,7 @@ final class ParallelQueries {
         synchronized (this) {
             isStopped = true;
         }
-        drop(waiting -> waiting.take(query -> true));
+        drop(waiting -> waiting.take(_ -> true));
     }
 
     private void drop(Function<QueryOrder<Query>, List<Query>> take) {

@@ -296,7 +296,7 @@ final class QueryRunner {
     }
 
     void refuseAll() {
-        slices.take(read -> true).forEach(this::refuse);
+        slices.take(_ -> true).forEach(this::refuse);
         granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
         granted.clear();
         parallel.stop();

@@ -54,7 +54,7 @@ public sealed interface ReplicationStyle {
     }
 
     default Preparation newPreparation(Sessions sessions, ReplicaOptions options, Consumer<Exception> onThrown) {
-        return (work, changedAt) -> {
+        return (_, _) -> {
             throw new InvariantViolation("the leader of " + name(style()) + " replication prepares no entries");
         };
     }
@@ -137,7 +137,7 @@ public sealed interface ReplicationStyle {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -177,7 +177,7 @@ public sealed interface ReplicationStyle {
         @Override
         public Preparation newPreparation(Sessions sessions, ReplicaOptions options, Consumer<Exception> onThrown) {
             Decisions decisions = new Decisions(state, options, onThrown);
-            return (work, changedAt) -> decisions.decide(work);
+            return (work, _) -> decisions.decide(work);
         }
 
         /** The last command and its decision may exceed the maximum size of a batch. */

@@ -58,7 +58,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
         migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, this));
         metrics = find(MetricSource.class);
         leases = find(Leases.class);
-        erasable = disk.flatMap(files -> find(ErasableState.class));
+        erasable = disk.flatMap(_ -> find(ErasableState.class));
     }
 
     private <T> Optional<T> find(Class<T> type) {
@@ -133,7 +133,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
                 return true;
             };
             CallInterceptor outer = interceptor;
-            var unused = outer == null ? raise.call() : outer.around(raise);
+            var _ = outer == null ? raise.call() : outer.around(raise);
         } catch (Exception e) {
             disk.ifPresent(files -> files.requireNoErrorBehind(e));
             throw e;

@@ -86,7 +86,7 @@ public final class LogTail implements LogView {
         if (!change.entries().isEmpty()) {
             long bytes = Entry.sizeOf(change.entries());
             inFlight.add(batch);
-            inFlight.add(change.entries().get(0).index());
+            inFlight.add(change.entries().getFirst().index());
             inFlight.add(change.entries().size());
             inFlight.add(bytes);
             unsyncedBytes += bytes;
@@ -292,11 +292,11 @@ public final class LogTail implements LogView {
         if (there.isEmpty()) {
             return true;
         }
-        if (!fits(found, there.get(0), bytesMax)) {
+        if (!fits(found, there.getFirst(), bytesMax)) {
             return false;
         }
         found.addAll(there);
-        long next = there.get(there.size() - 1).index() + 1;
+        long next = there.getLast().index() + 1;
         return next >= until
                 || (log.epochAt(next).isEmpty() && log.entries(next, until, 1).isEmpty());
     }

@@ -118,8 +118,7 @@ public final class ReadAhead implements LogView {
         LogPosition floor = tail.floor();
         try {
             List<Entry> entries = tail.entries(from, Long.MAX_VALUE, bytesMax);
-            long last =
-                    entries.isEmpty() ? from : entries.get(entries.size() - 1).index();
+            long last = entries.isEmpty() ? from : entries.getLast().index();
             return new Part(from, last + 1, entries, floor, null);
         } catch (UncheckedIOException e) {
             return new Part(from, from + 1, List.of(), floor, e);

@@ -84,7 +84,7 @@ public final class ReplicaLog {
 
     /** Begins to write the changes of the hard state, for a replica that halts before its next poll. Ignores a failure. */
     public void writeHardState() {
-        write(stored.toStored(Log.Batch.EMPTY), false, failure -> {}, () -> {});
+        write(stored.toStored(Log.Batch.EMPTY), false, _ -> {}, () -> {});
     }
 
     /** Returns whether no write is in progress. */

@@ -32,7 +32,7 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
                 takeOver.getUncertainEntries() == 0 ? "" : ", of which it usually has those up to entry " + last;
         long historyId = own.getContinuationsList().stream()
                 .map(Continuation::getStorageId)
-                .reduce(0L, (earlier, later) -> later);
+                .reduce(0L, (_, later) -> later);
         // The entries refer to the history that was continued, which is the first of those that have ended.
         String start = takeOver.getEndedHistoriesList().indexOf(historyId) == 0
                 ? " --since " + (last - takeOver.getUncertainEntries() + 1) + overlap

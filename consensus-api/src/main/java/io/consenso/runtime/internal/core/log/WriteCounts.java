@@ -76,7 +76,7 @@ public final class WriteCounts {
 
     /** Records the count of a peer. Returns where its next counts go, or null if it has not written yet. */
     public @Nullable Seen heard(PeerId peer, long storageId, long count) {
-        Seen known = count > 0 ? seen.computeIfAbsent(peer.value(), name -> new Seen(0, 0)) : of(peer);
+        Seen known = count > 0 ? seen.computeIfAbsent(peer.value(), _ -> new Seen(0, 0)) : of(peer);
         if (known != null) {
             known.heard(storageId, count);
         }

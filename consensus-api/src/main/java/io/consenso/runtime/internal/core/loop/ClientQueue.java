@@ -237,7 +237,7 @@ final class ClientQueue {
 
     /** Drops the waiting blocks. Their owners send them again. */
     void clear() {
-        queue.removeIf(waiting -> true).forEach(waiting -> waiting.release().run());
+        queue.removeIf(_ -> true).forEach(waiting -> waiting.release().run());
         queue.forget(takenBatches);
         logged.clear();
         watch.from(Long.MAX_VALUE, Long.MAX_VALUE);

@@ -39,7 +39,7 @@ final class HeapReserve {
                 // prevents the JIT compiler from leaving out the allocation.
                 reserve = Arrays.copyOf(new byte[4 * BYTES], BYTES);
                 return;
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
@@ -50,7 +50,7 @@ final class HeapReserve {
     static void run(Runnable step) {
         try {
             step.run();
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             makeRoom();
             step.run();
         }

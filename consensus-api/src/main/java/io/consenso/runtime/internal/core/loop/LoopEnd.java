@@ -92,7 +92,7 @@ public final class LoopEnd {
     void writeFailed(Throwable cause) {
         if (cause instanceof IOException) {
             lane.lane().after(ReplicaContext.HAND_OVER_NANOS_MAX, () -> halt(cause));
-            var unused = prepareStop().thenRun(() -> halt(cause));
+            var _ = prepareStop().thenRun(() -> halt(cause));
         } else {
             halt(cause);
         }

@@ -84,7 +84,7 @@ public final class Peers {
 
     /** Records an accepted envelope, and returns whether it has news for the tasks. */
     boolean record(PeerId from, Envelope envelope, long nowNanos, long engineNanos) {
-        return views.computeIfAbsent(from, id -> new PeerView()).record(envelope, round, nowNanos, engineNanos);
+        return views.computeIfAbsent(from, _ -> new PeerView()).record(envelope, round, nowNanos, engineNanos);
     }
 
     /** Forgets the reports of a peer, because it may return with another build. */

@@ -341,7 +341,7 @@ public final class ProposalBatcher implements EntryAppender {
         }
         if (!unaccepted.isEmpty()) {
             isProposed = true;
-            engine.propose(unaccepted.size() == 1 ? List.of(unaccepted.get(0)) : List.copyOf(unaccepted));
+            engine.propose(unaccepted.size() == 1 ? List.of(unaccepted.getFirst()) : List.copyOf(unaccepted));
         }
     }
 

@@ -94,7 +94,7 @@ public final class ReadyExecutor<M> {
     /** Returns the frames that depend on the writes so far. */
     private List<FrameSender.Prepared<?>> promises(List<Ready.Send<M>> messages) {
         if (ofTasks == null && messages.size() <= 1) {
-            return messages.isEmpty() ? List.of() : List.of(prepare(messages.get(0), log.writeCount()));
+            return messages.isEmpty() ? List.of() : List.of(prepare(messages.getFirst(), log.writeCount()));
         }
         List<FrameSender.Prepared<?>> promises = new ArrayList<>();
         messages.forEach(message -> promises.add(prepare(message, log.writeCount())));
@@ -137,9 +137,9 @@ public final class ReadyExecutor<M> {
     private boolean isAnsweredSoon(Ready<M> ready, List<Entry> entries) {
         Progress progress = ready.progress();
         if (entries.size() != 1
-                || entries.get(0).index() <= progress.commitIndex()
-                || entries.get(0).kind() != Entry.Kind.COMMANDS
-                || isMemoryNeeded(entries.get(0).size())) {
+                || entries.getFirst().index() <= progress.commitIndex()
+                || entries.getFirst().kind() != Entry.Kind.COMMANDS
+                || isMemoryNeeded(entries.getFirst().size())) {
             return false;
         }
         return progress.role() == Role.LEADER

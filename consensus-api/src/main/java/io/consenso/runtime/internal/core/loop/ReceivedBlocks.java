@@ -53,7 +53,7 @@ final class ReceivedBlocks {
         if (block.commands().isEmpty()) {
             received.computeIfPresent(
                     block.session(),
-                    (session, known) ->
+                    (_, known) ->
                             new Received(known.next(), known.isAskedFor(), Math.max(known.floor(), block.floor())));
             return block.first() > block.floor() ? Optional.of(block) : Optional.empty();
         }

@@ -60,7 +60,7 @@ final class RequestCoalescer implements Consumer<LocalRequests.Wake> {
     private boolean tryWaitOnTransport() {
         try {
             return transport.tryRun(waiting);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             return false;
         }
     }

@@ -31,12 +31,12 @@ public record HistoryQuery(KnownIdentity identity, GroupIdentity history, Bytes 
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
         Function<Bytes, CompletableFuture<Bytes>> endingWithAnswer = bytes -> {
             CompletableFuture<Bytes> step = atIndex.apply(bytes);
-            var unused = answer.whenComplete((reply, failure) -> RequestFuture.abandon(step));
+            var _ = answer.whenComplete((_, _) -> RequestFuture.abandon(step));
             return step;
         };
-        var unused = endingWithAnswer
+        var _ = endingWithAnswer
                 .apply(Reads.BARRIER)
-                .thenCompose(reached -> queryIfConfirmed(endingWithAnswer))
+                .thenCompose(_ -> queryIfConfirmed(endingWithAnswer))
                 .whenComplete((reply, failure) -> {
                     if (failure == null) {
                         answer.complete(reply);

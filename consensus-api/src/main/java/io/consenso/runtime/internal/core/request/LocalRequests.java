@@ -254,7 +254,7 @@ public final class LocalRequests {
             return;
         }
         try {
-            var unused = ScopedValue.where(BATCH, this).call(() -> {
+            var _ = ScopedValue.where(BATCH, this).call(() -> {
                 action.run();
                 return true;
             });

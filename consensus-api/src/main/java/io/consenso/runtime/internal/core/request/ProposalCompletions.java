@@ -38,7 +38,7 @@ public final class ProposalCompletions {
         }
 
         long dueAt() {
-            return commands.get(0).deadlineNanos();
+            return commands.getFirst().deadlineNanos();
         }
     }
 

@@ -232,7 +232,7 @@ public final class Proposals {
     /** Refuses further commands. Removes and returns those that wait. */
     synchronized List<Proposal> close(ConsensusException.Halted reason) {
         closed = closed.or(() -> Optional.of(reason));
-        List<Proposal> neverSent = waiting.removeIf(command -> true);
+        List<Proposal> neverSent = waiting.removeIf(_ -> true);
         release(neverSent);
         memory.close();
         return neverSent;

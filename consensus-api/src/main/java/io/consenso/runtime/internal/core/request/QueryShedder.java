@@ -88,7 +88,7 @@ public final class QueryShedder {
     public void noteRemoved(Read read, long nowNanos) {
         if (read.isLate(nowNanos)) {
             // It has failed already, but its miss can begin the shedding.
-            boolean unused = shedder.refuses(read.beganNanos, read.deadlineNanos, 1, nowNanos);
+            boolean _ = shedder.refuses(read.beganNanos, read.deadlineNanos, 1, nowNanos);
         }
     }
 }

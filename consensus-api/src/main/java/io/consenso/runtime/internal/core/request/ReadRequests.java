@@ -201,7 +201,7 @@ public final class ReadRequests {
      */
     void close(ConsensusException.Halted reason) {
         List<Read> all = reads.close(reason);
-        remove(read -> true);
+        remove(_ -> true);
         boolean isOutOfMemory = ReplicaContext.isOutOfMemory(reason);
         for (Read read : all) {
             boolean isSuspect = isOutOfMemory && read.hasBegun && !read.isUrgent();

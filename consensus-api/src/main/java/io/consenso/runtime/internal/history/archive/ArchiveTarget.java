@@ -30,9 +30,8 @@ record ArchiveTarget(ReplicaContext context, Archive archive, GroupIdentity iden
         }
         List<Continuation> made =
                 stored.group().map(GroupConfig::getContinuationsList).orElse(List.of());
-        long beganMillis = made.isEmpty()
-                ? clock.millisAtMost()
-                : made.get(made.size() - 1).getTimeMillis();
+        long beganMillis =
+                made.isEmpty() ? clock.millisAtMost() : made.getLast().getTimeMillis();
         return Optional.of(new ArchiveTarget(context, new Archive(store), logged, beganMillis));
     }
 
@@ -46,8 +45,8 @@ record ArchiveTarget(ReplicaContext context, Archive archive, GroupIdentity iden
     boolean contradicts(Entry own) throws IOException {
         try {
             List<Entry> archived = archive.history(context.group(), identity).entriesAfter(own.index() - 1);
-            return !archived.isEmpty() && !archived.get(0).payload().equals(own.payload());
-        } catch (ArchiveDamageException e) {
+            return !archived.isEmpty() && !archived.getFirst().payload().equals(own.payload());
+        } catch (ArchiveDamageException _) {
             // A gap or a damaged segment must not keep later entries out.
             return false;
         }

@@ -417,7 +417,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         Copiers known = copiers;
         if (known != null && (schedule.owes() || loop.isLeader())) {
             var round = new LogCopier.Round(true, schedule.owedTo(), idleAtMillis());
-            logJob.run(() -> flush(known, round), any -> {});
+            logJob.run(() -> flush(known, round), _ -> {});
         }
     }
 

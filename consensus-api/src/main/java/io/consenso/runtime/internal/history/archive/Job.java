@@ -53,7 +53,7 @@ final class Job {
         CompletableFuture<?> previous = ended;
         CompletableFuture<Boolean> next = new CompletableFuture<>();
         ended = next;
-        var unused = previous.thenRun(() -> queue.add(() -> {
+        var _ = previous.thenRun(() -> queue.add(() -> {
             Runnable outcome = attempt(step, then);
             next.complete(true);
             task.submit(outcome);

@@ -118,7 +118,7 @@ final class LogCopier {
     /** A copy of the data directories has the ids of the original, so only the entries tell the two apart. */
     private void requireSameEntry(long index) throws IOException {
         if (index > Math.max(comparedIndex, log.floor().index())) {
-            Entry own = read(index, index).get(0);
+            Entry own = read(index, index).getFirst();
             if (target.contradicts(own)) {
                 throw new IOException(
                         "the archive has another entry " + index + ", so this group or another one runs on"
@@ -164,7 +164,7 @@ final class LogCopier {
 
     private List<Entry> read(long first, long last) throws IOException {
         List<Entry> entries = log.entries(first, last + 1, batchBytes(target.context()));
-        if (entries.isEmpty() || entries.get(0).index() != first) {
+        if (entries.isEmpty() || entries.getFirst().index() != first) {
             throw new IOException("entry " + first + " has left the log before it was archived");
         }
         return entries;

@@ -74,7 +74,7 @@ final class RivalWatch {
             adviceByGroup.remove(loop.context().group());
             return;
         }
-        String text = "two histories of this group are live: " + live.get(0)
+        String text = "two histories of this group are live: " + live.getFirst()
                 + " writes to the same archive as this one, "
                 + own + ". If both serve clients, stop one of them now. If one is a test, give it another name or"
                 + " another archive";

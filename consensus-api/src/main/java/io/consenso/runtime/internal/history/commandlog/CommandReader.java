@@ -89,8 +89,8 @@ public final class CommandReader {
         // Versions and migrations leave the log time as it is, so the last of these snapshots may contain wanted ones.
         return early.stream()
                 .filter(snapshot -> !(includesAll && since.isTime())
-                        || snapshot.timeMillis() < early.get(early.size() - 1).timeMillis())
-                .reduce((older, newer) -> newer);
+                        || snapshot.timeMillis() < early.getLast().timeMillis())
+                .reduce((_, newer) -> newer);
     }
 
     private boolean isEarly(long entry, long atMillis) {
@@ -163,7 +163,7 @@ public final class CommandReader {
         for (long at = index + 1; at <= last; at++) {
             if (unread.isEmpty()) {
                 // The second pass reports the damage.
-                LogPage page = source.pageAfter(at - 1, damage -> {});
+                LogPage page = source.pageAfter(at - 1, _ -> {});
                 if (page.getFirstIndex() != at || !unread.addAll(page.getPayloadsList())) {
                     break;
                 }
@@ -182,7 +182,7 @@ public final class CommandReader {
             EntryCodec.Batch batch = decode(payload);
             timeMillis = batch.logMillisAfter(timeMillis);
             boolean isWanted = !isEarly(index, timeMillis) && timeMillis <= until.timeMillis();
-            deduplicator.apply(index, timeMillis, batch, isWanted ? commands::add : command -> {});
+            deduplicator.apply(index, timeMillis, batch, isWanted ? commands::add : _ -> {});
             if (includesAll && batch.blocks().isEmpty()) {
                 describe(Headers.parse(Bytes.wrap(payload.toByteArray()), EntryHeader.parser())
                         .header());

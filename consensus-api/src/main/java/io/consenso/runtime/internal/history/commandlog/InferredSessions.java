@@ -91,7 +91,7 @@ final class InferredSessions implements Deduplicator {
     }
 
     private Session session(long id) {
-        return sessions.computeIfAbsent(id, unknown -> new Session());
+        return sessions.computeIfAbsent(id, _ -> new Session());
     }
 
     /** Call it for all entries in order, before the first one is applied. */
@@ -132,7 +132,7 @@ final class InferredSessions implements Deduplicator {
 
     private void surveyBlock(CommandBlock block, List<LoggedCommand> commands) {
         Session session = session(block.session());
-        LoggedCommand first = commands.get(0);
+        LoggedCommand first = commands.getFirst();
         int checksum = first.payload().crc32c();
         if (session.firstBlocks.isEmpty() && block.first() > 1 && first.timeMillis() <= resendUntilMillis) {
             // A replica keeps its sequence numbers when it renews an expired session.

@@ -39,7 +39,7 @@ final class KnownSessions implements Deduplicator {
     public void apply(long index, long timeMillis, EntryCodec.Batch batch, Consumer<LoggedCommand> applied)
             throws MalformedFrameException {
         batch.version().ifPresent(raised -> raise(index, raised, batch));
-        sessions.advanceTo(timeMillis, expired -> changedAt = index);
+        sessions.advanceTo(timeMillis, _ -> changedAt = index);
         boolean isStale = batch.style() == Style.PASSIVE && batch.base() != changedAt;
         for (CommandBlock block : batch.blocks()) {
             if (block.open().isPresent()) {
@@ -60,7 +60,7 @@ final class KnownSessions implements Deduplicator {
             }
         }
         for (CommandBlock block : batch.blocks()) {
-            block.open().filter(this::isClosing).flatMap(sessions::close).ifPresent(closed -> changedAt = index);
+            block.open().filter(this::isClosing).flatMap(sessions::close).ifPresent(_ -> changedAt = index);
         }
     }
 

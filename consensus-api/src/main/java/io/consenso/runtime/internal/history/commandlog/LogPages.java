@@ -15,7 +15,7 @@ final class LogPages {
     /** Returns a page with copies of the first entries, at least one. It ends before a missing entry. */
     static LogPage.Builder of(List<Entry> entries, long bytesMax) {
         LogPage.Builder page = LogPage.newBuilder()
-                .setFirstIndex(entries.isEmpty() ? 0 : entries.get(0).index());
+                .setFirstIndex(entries.isEmpty() ? 0 : entries.getFirst().index());
         long bytes = 0;
         for (Entry entry : entries) {
             if (bytes >= bytesMax || entry.index() != page.getFirstIndex() + page.getPayloadsCount()) {

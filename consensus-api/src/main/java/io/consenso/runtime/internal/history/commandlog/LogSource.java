@@ -147,7 +147,7 @@ public abstract class LogSource {
         private long lastExpired(LogGap gap, Consumer<String> onDamage) throws IOException {
             List<RecordedHistory.Snapshot> snapshots = history.snapshots();
             if (!snapshots.isEmpty()) {
-                return Math.min(gap.lastIndex(), snapshots.get(0).index());
+                return Math.min(gap.lastIndex(), snapshots.getFirst().index());
             } else if (gap.lastIndex() >= LogGap.expectedEnd(history)) {
                 onDamage.accept(UNLISTED);
             }

@@ -18,7 +18,7 @@ final class SessionHeaders {
 
     static SnapshotHeader read(InputStream snapshot) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(snapshot);
-        var unused = in.pushLimit(in.readRawVarint32());
+        var _ = in.pushLimit(in.readRawVarint32());
         SnapshotHeader.Builder header = SnapshotHeader.newBuilder();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (WireFormat.getTagFieldNumber(tag)) {

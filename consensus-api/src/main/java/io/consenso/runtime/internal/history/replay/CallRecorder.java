@@ -111,7 +111,7 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
     @Override
     public void row(String table, Bytes key, @Nullable Bytes value) {
         digest.row(table, key, value);
-        rows.computeIfAbsent(table, any -> new LinkedHashMap<>()).put(key, Optional.ofNullable(value));
+        rows.computeIfAbsent(table, _ -> new LinkedHashMap<>()).put(key, Optional.ofNullable(value));
     }
 
     @Override
@@ -163,7 +163,7 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
     }
 
     private void report(long index, String method, String arguments, @Nullable Command command, @Nullable Reply reply) {
-        rows.replaceAll((table, written) -> Collections.unmodifiableMap(written));
+        rows.replaceAll((_, written) -> Collections.unmodifiableMap(written));
         boolean isOfTimer = command != null && command.session() == 0;
         var call = new RecordedCall(
                 index,

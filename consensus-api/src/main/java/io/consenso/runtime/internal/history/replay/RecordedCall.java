@@ -104,7 +104,7 @@ public record RecordedCall(
         try {
             Object value = codec.decode(bytes);
             return value instanceof Bytes ? show(bytes) : ForeignText.line(String.valueOf(value));
-        } catch (RuntimeException undecodable) {
+        } catch (RuntimeException _) {
             return show(bytes);
         }
     }

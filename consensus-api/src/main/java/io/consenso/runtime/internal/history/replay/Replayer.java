@@ -40,7 +40,7 @@ public final class Replayer implements Closeable {
     private final Moment end;
     private final Queue<Entry> entries = new ArrayDeque<>();
     private final Queue<RecordedCall> steps = new ArrayDeque<>();
-    private Consumer<RecordedCall> listener = call -> {};
+    private Consumer<RecordedCall> listener = _ -> {};
     private boolean isApplying;
     private long certainIndex;
 
@@ -94,10 +94,10 @@ public final class Replayer implements Closeable {
                 return snapshots.get(i);
             }
         }
-        if (snapshots.isEmpty() || (snapshots.get(0).index() > 1 && beginsAtEntry1(history))) {
+        if (snapshots.isEmpty() || (snapshots.getFirst().index() > 1 && beginsAtEntry1(history))) {
             return null;
         }
-        RecordedHistory.Snapshot oldest = snapshots.get(0);
+        RecordedHistory.Snapshot oldest = snapshots.getFirst();
         if (from != null) {
             throw new IllegalArgumentException(
                     from + " is before the oldest recorded state, which is that of " + pointOf(oldest));
@@ -142,7 +142,7 @@ public final class Replayer implements Closeable {
         requireAhead(limit);
         steps.clear();
         while (hasNext(limit)) {
-            applyChecked(call -> {});
+            applyChecked(_ -> {});
         }
         if (limit.isIndex() && index() < limit.index()) {
             throw new IllegalArgumentException("the replay ends with " + point() + ", before " + limit);
@@ -205,7 +205,7 @@ public final class Replayer implements Closeable {
     /** Runs until a seal differs, or to the end. */
     public Verdict compareWithSeals() {
         while (recorder.verdict().difference().isEmpty() && hasNext(Moment.LATEST)) {
-            apply(call -> {});
+            apply(_ -> {});
         }
         try {
             checkLaterSeals();

@@ -54,7 +54,7 @@ public final class ValueWatch<T> {
 
     /** Returns the calls after which the reader returns another value. */
     public static <T> Stream<Found<T>> ofValue(Replayer replayer, Supplier<T> reader) {
-        return new ValueWatch<>(replayer, reader, call -> Writes.PERHAPS).stream();
+        return new ValueWatch<>(replayer, reader, _ -> Writes.PERHAPS).stream();
     }
 
     /** Returns the calls that write a row. */

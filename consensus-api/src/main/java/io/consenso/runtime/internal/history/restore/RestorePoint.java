@@ -37,7 +37,7 @@ public record RestorePoint(ArchivedHistory history, Moment moment, LogPoint last
         List<Entry> later = history.entriesAfter(empty.index());
         return new IOException(history + " cannot be restored to " + moment
                 + ", because it had no command yet; the first moment that can be restored is "
-                + (later.isEmpty() ? empty : empty.next(later.get(0))));
+                + (later.isEmpty() ? empty : empty.next(later.getFirst())));
     }
 
     /**
@@ -56,7 +56,7 @@ public record RestorePoint(ArchivedHistory history, Moment moment, LogPoint last
     /** Returns whether a restore may start after this entry. Two times can have the same last entry, but other snapshots. */
     boolean mayStartAt(long index) throws IOException {
         SnapshotChoice choice = SnapshotChoice.of(history, moment, last);
-        long early = choice.early().isEmpty() ? 0 : choice.early().get(0).index();
+        long early = choice.early().isEmpty() ? 0 : choice.early().getFirst().index();
         return index <= early
                 || (choice.substitutes().stream().anyMatch(snapshot -> snapshot.index() == index)
                         && !choice.canStartAt(history, early));

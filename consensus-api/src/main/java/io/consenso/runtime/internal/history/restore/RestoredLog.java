@@ -139,7 +139,7 @@ public final class RestoredLog extends LoopTask {
     }
 
     private void logAdvice() {
-        advice().filter(text -> !hasAdvised).ifPresent(text -> {
+        advice().filter(_ -> !hasAdvised).ifPresent(text -> {
             hasAdvised = true;
             LOG.warn("{}: {}", loop.context().name(), text);
         });

@@ -136,7 +136,7 @@ public final class ArchivedHistory implements RecordedHistory {
             advice = "the archive has neither a snapshot nor the beginning of the log" + earlier;
         } else {
             advice = "the first moment that can be restored is "
-                    + snapshots.get(0).point()
+                    + snapshots.getFirst().point()
                     + earlier;
         }
         return new IOException(this + " cannot be restored to " + moment + ": " + advice);
@@ -210,7 +210,7 @@ public final class ArchivedHistory implements RecordedHistory {
     private static <T> Optional<T> ifIntact(Folder folder, String name, Folder.Decoder<T> decoder) throws IOException {
         try {
             return folder.find(name, decoder);
-        } catch (ArchiveDamageException e) {
+        } catch (ArchiveDamageException _) {
             return Optional.empty();
         }
     }

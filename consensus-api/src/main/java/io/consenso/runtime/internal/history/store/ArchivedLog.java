@@ -67,7 +67,7 @@ final class ArchivedLog {
         }
         if (entries.isEmpty() && !damage.isEmpty()) {
             throw new ArchiveDamageException("cannot read the log after entry " + index + ": "
-                    + damage.get(0).getMessage());
+                    + damage.getFirst().getMessage());
         }
         return entries;
     }

@@ -89,7 +89,7 @@ record Folder(ArchiveStore store, String prefix) {
         }
         try {
             return Optional.of(decoder.read(object.slice(HEADER.length(), end).asByteBuffer()));
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException _) {
             throw damaged(name);
         }
     }

@@ -65,7 +65,7 @@ final class HistoryChoice {
                 for (Entry entry : history.entriesAfter(point.index())) {
                     point = point.timeMillis() > millis ? point : point.next(entry);
                 }
-            } catch (ArchiveDamageException expired) {
+            } catch (ArchiveDamageException _) {
                 return first;
             }
             return point.timeMillis() > millis ? point.timeMillis() : first;
@@ -90,7 +90,7 @@ final class HistoryChoice {
                 .filter(history -> !isById || isNamed(history.identity(), choice.orElseThrow()))
                 .toList();
         if (named.size() == 1) {
-            return named.get(0);
+            return named.getFirst();
         }
         List<Span> spans = spansOf(histories);
         if (!isById) {
@@ -101,7 +101,7 @@ final class HistoryChoice {
                 return current.get();
             }
         }
-        throw new IOException("group " + ForeignText.quoted(histories.get(0).group())
+        throw new IOException("group " + ForeignText.quoted(histories.getFirst().group())
                 + (named.isEmpty()
                         ? " has no history " + ForeignText.quoted(choice.orElseThrow())
                         : " has several histories")
@@ -140,8 +140,8 @@ final class HistoryChoice {
     /** Names the last history of each partition that began up to the limit: by one time if that works, or else by their ids. */
     private static String valueFor(List<List<Span>> all, long limitMillis) throws IOException {
         List<Span> wanted = all.stream()
-                .map(spans ->
-                        spans.stream().reduce(spans.get(0), (last, span) -> span.began() <= limitMillis ? span : last))
+                .map(spans -> spans.stream()
+                        .reduce(spans.getFirst(), (last, span) -> span.began() <= limitMillis ? span : last))
                 .toList();
         long time = wanted.stream().mapToLong(Span::began).max().orElseThrow();
         for (int i = 0; i < all.size(); i++) {
@@ -161,9 +161,8 @@ final class HistoryChoice {
         List<Span> running =
                 begun.stream().filter(span -> timeMillis <= span.ended()).toList();
         boolean isCertain = running.size() == 1
-                && (running.contains(begun.get(begun.size() - 1))
-                        || !running.get(0).endsInFuture());
-        return isCertain ? Optional.of(running.get(0).history()) : at(spans, timeMillis);
+                && (running.contains(begun.getLast()) || !running.getFirst().endsInFuture());
+        return isCertain ? Optional.of(running.getFirst().history()) : at(spans, timeMillis);
     }
 
     private static boolean isNamed(GroupIdentity identity, String ids) {
@@ -175,7 +174,7 @@ final class HistoryChoice {
 
     /** Returns the history that began last, if it continues the original group, and the others had ended by then. */
     private static Optional<ArchivedHistory> at(List<Span> spans, long timeMillis) throws IOException {
-        Span first = spans.get(0);
+        Span first = spans.getFirst();
         List<Span> begun = new ArrayList<>();
         for (Span span : spans) {
             boolean counts = span.began() <= Math.max(timeMillis, first.began());
@@ -186,7 +185,7 @@ final class HistoryChoice {
                 begun.add(span);
             }
         }
-        Span last = begun.get(begun.size() - 1);
+        Span last = begun.getLast();
         boolean isSuccessor = first.began() != 0
                 // The original history follows another one only by a wrong clock.
                 && (last.equals(first) || last.history().identity().historyId() != 0)

@@ -62,7 +62,7 @@ record Manifest(ArchivedHistory history, LogPoint point, String name) implements
                 }
             }
             return true;
-        } catch (ArchiveDamageException e) {
+        } catch (ArchiveDamageException _) {
             return false;
         }
     }

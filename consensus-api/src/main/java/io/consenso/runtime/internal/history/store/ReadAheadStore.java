@@ -52,15 +52,15 @@ public class ReadAheadStore implements ArchiveStore {
     /** Announces the key that is read next, and those that probably follow. Their objects must never change. */
     final void expect(Stream<String> keys) {
         List<String> next = keys.limit(window + 2L).toList();
-        if (!expected.contains(next.get(0))) {
+        if (!expected.contains(next.getFirst())) {
             window = 0;
             discardFetches();
         }
-        expected.stream().takeWhile(key -> !key.equals(next.get(0))).forEach(fetches::remove);
+        expected.stream().takeWhile(key -> !key.equals(next.getFirst())).forEach(fetches::remove);
         expected = next;
         for (String key : next.subList(1, next.size())) {
             if (slowReads == SLOW_READS_MIN && fetches.size() < window) {
-                var unused = fetches.computeIfAbsent(key, absent -> threads.submit(() -> store.get(key)));
+                var _ = fetches.computeIfAbsent(key, _ -> threads.submit(() -> store.get(key)));
             }
         }
     }
@@ -84,10 +84,10 @@ public class ReadAheadStore implements ArchiveStore {
         Future<Optional<Bytes>> fetch = fetches.remove(key);
         try {
             return fetch == null ? Optional.empty() : fetch.get();
-        } catch (ExecutionException e) {
+        } catch (ExecutionException _) {
             window /= 2;
             return Optional.empty();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while reading " + key);
         }
@@ -121,7 +121,7 @@ public class ReadAheadStore implements ArchiveStore {
         threads.shutdown();
         try {
             threads.awaitTermination(10, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

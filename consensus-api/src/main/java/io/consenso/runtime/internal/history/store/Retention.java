@@ -53,7 +53,7 @@ final class Retention {
             SnapshotTime taken = times.get(manifests.get(i).name());
             if (nowMillis - time - longest >= Math.max(1, retentionMillis)
                     && (taken == null || wallMillis - taken.takenMillis() >= retentionMillis)
-                    && canReplaceEarlier(manifests.get(i), manifests.get(0))) {
+                    && canReplaceEarlier(manifests.get(i), manifests.getFirst())) {
                 return manifests.get(i);
             }
             later = time;
@@ -69,8 +69,8 @@ final class Retention {
             long longerMillis = Math.max(0, registration.get().retentionMillis() - retentionMillis);
             long activeMillis = Math.max(
                     other.lastActivity().timeMillis(), registration.get().beganMillis());
-            Manifest last = manifests.get(manifests.size() - 1);
-            if (activeMillis < expiredMillis - longerMillis && canReplaceEarlier(last, manifests.get(0))) {
+            Manifest last = manifests.getLast();
+            if (activeMillis < expiredMillis - longerMillis && canReplaceEarlier(last, manifests.getFirst())) {
                 deleteBefore(last);
             }
         }
@@ -124,7 +124,7 @@ final class Retention {
                 manifest.parts().stream()
                         .filter(part -> part.uploadIndex() < index)
                         .forEach(part -> used.add(part.name()));
-            } catch (ArchiveDamageException e) {
+            } catch (ArchiveDamageException _) {
                 // Any chunk may belong to it, so all stay until it has expired.
                 return;
             }

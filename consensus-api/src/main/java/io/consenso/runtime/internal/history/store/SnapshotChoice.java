@@ -72,7 +72,7 @@ public record SnapshotChoice(List<Snapshot> early, List<Snapshot> substitutes, l
                 index += entries.size();
             }
             return true;
-        } catch (ArchiveDamageException e) {
+        } catch (ArchiveDamageException _) {
             return false;
         }
     }

@@ -47,14 +47,14 @@ public final class SnapshotUpload {
         done.clear();
         doneBytes = 0;
         reusable.clear();
-        previous = manifests.isEmpty() ? null : manifests.get(manifests.size() - 1);
+        previous = manifests.isEmpty() ? null : manifests.getLast();
         try {
             if (previous != null) {
                 previous.parts().stream()
                         .filter(stored -> stored.part().id() != 0)
                         .forEach(stored -> reusable.put(stored.part(), stored));
             }
-        } catch (ArchiveDamageException e) {
+        } catch (ArchiveDamageException _) {
             // The new snapshot then needs nothing of the damaged one.
             previous = null;
         }

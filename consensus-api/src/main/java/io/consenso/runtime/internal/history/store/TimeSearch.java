@@ -65,7 +65,7 @@ final class TimeSearch {
             return Optional.empty();
         }
         TimeSearch search = new TimeSearch(history, moment, end);
-        return Optional.of(search.runAndWarn()).filter(found -> search.hasPassed);
+        return Optional.of(search.runAndWarn()).filter(_ -> search.hasPassed);
     }
 
     /** Returns whether a snapshot is known to have a change after the moment, and the archive has an earlier state. */
@@ -126,7 +126,7 @@ final class TimeSearch {
     private List<Entry> readable() throws IOException {
         try {
             return history.entriesAfter(read.index());
-        } catch (ArchiveDamageException e) {
+        } catch (ArchiveDamageException _) {
             if (snapshotAfter(read).isEmpty()) {
                 // The restore needs this entry too, and will name the last moment that works.
                 included = limit;

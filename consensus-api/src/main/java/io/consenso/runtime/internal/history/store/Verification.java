@@ -93,7 +93,7 @@ public final class Verification {
             }
         }
         NavigableMap<Long, LogPoint> runs =
-                intactRuns(Math.max(end, starts.get(starts.size() - 1).index()));
+                intactRuns(Math.max(end, starts.getLast().index()));
         List<RestorableRange> ranges = new ArrayList<>();
         long reached = 0;
         for (LogPoint start : starts) {
@@ -112,7 +112,7 @@ public final class Verification {
             problems.add("nothing can be restored");
         } else if (reached < end) {
             problems.add("the history goes on to entry " + end + ", but the last moment that can be restored is "
-                    + ranges.get(ranges.size() - 1).last());
+                    + ranges.getLast().last());
         }
         return new Report(ranges, problems);
     }
@@ -122,7 +122,7 @@ public final class Verification {
         List<Manifest> manifests = Manifest.list(history);
         return manifests.isEmpty() || history.log.beginsWithin(Long.MAX_VALUE)
                 ? 0
-                : manifests.get(0).index();
+                : manifests.getFirst().index();
     }
 
     /** Returns the ends of the unbroken runs of entries, by their first index. */

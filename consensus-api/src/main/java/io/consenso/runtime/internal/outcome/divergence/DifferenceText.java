@@ -120,7 +120,7 @@ final class DifferenceText {
         } else if (rest.length() > 0 || fields.isEmpty()) {
             fields.add(showWithWords(rest));
         }
-        return fields.size() == 1 ? fields.get(0) : "(" + String.join(", ", fields) + ")";
+        return fields.size() == 1 ? fields.getFirst() : "(" + String.join(", ", fields) + ")";
     }
 
     /** Adds the words in a binary key, such as that of an index, which mixes text with numbers and separators. */

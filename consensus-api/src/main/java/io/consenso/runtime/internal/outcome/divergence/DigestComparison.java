@@ -34,7 +34,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
     private final LeadershipTransfer transfer;
     private final Outcomes outcomes;
     private final DigestSamples samples;
-    private LongPredicate isChecking = index -> false;
+    private LongPredicate isChecking = _ -> false;
     private Runnable beforeWrite = () -> {};
     private long confirmedIndex;
 

@@ -194,7 +194,7 @@ final class DigestVote {
         for (PeerId voter : voters) {
             reports.getOrDefault(voter, Digests.NONE)
                     .at(index)
-                    .ifPresent(digest -> byDigest.computeIfAbsent(digest, key -> new ArrayList<>())
+                    .ifPresent(digest -> byDigest.computeIfAbsent(digest, _ -> new ArrayList<>())
                             .add(voter));
         }
         return byDigest.values();

@@ -147,7 +147,7 @@ final class DivergenceHandler {
             return Optional.empty();
         }
         Divergence shown =
-                vote.outvoted().or(() -> vote.undecided().stream().findFirst()).orElseGet(() -> verdicts.get(0));
+                vote.outvoted().or(() -> vote.undecided().stream().findFirst()).orElseGet(() -> verdicts.getFirst());
         String difference = Stream.concat(Stream.of(context.self()), reports.members().stream())
                 .map(member -> reports.reportOf(member).getDifference())
                 .filter(text -> !text.isEmpty() && !shown.isOfState())

@@ -83,8 +83,7 @@ final class SealPreview {
                     add(EntryCodec.decode(entry.payload()).seal(), entry.index());
                 }
             }
-            readTo =
-                    entries.isEmpty() ? readTo : entries.get(entries.size() - 1).index();
+            readTo = entries.isEmpty() ? readTo : entries.getLast().index();
         } catch (UncheckedIOException | MalformedFrameException e) {
             // The entry may still be replaced. If it is committed, applying it reports the damage.
             LOG.debug("{}: cannot read the seals from entry {} on", name, from, e);

@@ -14,7 +14,7 @@ public final class SealedIndex {
         long index = 0;
         if (!seal.isEmpty()) {
             SealReader reader = new SealReader(seal);
-            var unused = reader.build();
+            var _ = reader.build();
             while (reader.hasMore()) {
                 index = Math.max(index, reader.entry().index());
             }

@@ -268,7 +268,7 @@ public final class Seals {
                 }
             }
             return false;
-        } catch (MalformedFrameException e) {
+        } catch (MalformedFrameException _) {
             // If the entry is committed, applying it reports the damage.
             return true;
         }

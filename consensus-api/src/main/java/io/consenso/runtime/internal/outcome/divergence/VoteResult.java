@@ -67,6 +67,6 @@ record VoteResult(
 
     /** Returns the verdict that this replica must accept. */
     Optional<Divergence> lost() {
-        return outvoted.filter(verdict -> state.reaction() == Reaction.HALT);
+        return outvoted.filter(_ -> state.reaction() == Reaction.HALT);
     }
 }

@@ -160,7 +160,7 @@ public final class OutcomeConfirmations extends LoopTask {
                 open.merge(
                         from,
                         new Questions(index, index),
-                        (known, added) -> new Questions(Math.min(known.first(), index), Math.max(known.last(), index)));
+                        (known, _) -> new Questions(Math.min(known.first(), index), Math.max(known.last(), index)));
                 // Set before the applied index is read, so that one of the two lanes sees the other.
                 watch.from(0, NEVER);
                 answerApplied();

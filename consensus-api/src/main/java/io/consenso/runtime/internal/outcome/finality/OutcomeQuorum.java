@@ -68,7 +68,7 @@ final class OutcomeQuorum {
             if (members.isWitness(peer)) {
                 witnesses++;
             } else if (!peer.equals(self)) {
-                Voter voter = others.computeIfAbsent(peer, key -> new Voter());
+                Voter voter = others.computeIfAbsent(peer, _ -> new Voter());
                 if (voter.agreesTo >= voter.owedIndex) {
                     voter.owedIndex = askedTo;
                     voter.owedSinceNanos = nowNanos;

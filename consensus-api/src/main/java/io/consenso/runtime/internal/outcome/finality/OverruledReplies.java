@@ -46,8 +46,7 @@ final class OverruledReplies {
     /** Reports the replies that these verdicts overrule, and ends a list that has expired. */
     void update(List<Divergence> verdicts) {
         List<OverruledReply> listed = stored.overruled();
-        if (!listed.isEmpty()
-                && context.host().wallMillis() - listed.get(listed.size() - 1).getTimeMillis() > KEPT_MILLIS) {
+        if (!listed.isEmpty() && context.host().wallMillis() - listed.getLast().getTimeMillis() > KEPT_MILLIS) {
             stored.setOverruled(List.of());
         }
         if (!guard.isOverruled()) {

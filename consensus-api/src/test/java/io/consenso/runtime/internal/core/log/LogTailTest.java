@@ -220,7 +220,7 @@ final class LogTailTest {
                 return all;
             }
             all.addAll(some);
-            next = all.get(all.size() - 1).index() + 1;
+            next = all.getLast().index() + 1;
         }
     }
 

@@ -161,9 +161,9 @@ final class ProposalsTest {
 
     @Test
     void expiredUnsentCommandFailsAsNotApplied() {
-        CompletableFuture<Bytes> sent = add(1).get(0);
+        CompletableFuture<Bytes> sent = add(1).getFirst();
         sender.take(7, PLENTY, 0);
-        CompletableFuture<Bytes> kept = add(1).get(0);
+        CompletableFuture<Bytes> kept = add(1).getFirst();
         sender.shed(1, Optional.of(PeerId.of("b")));
         sender.expire(1);
         assertThatThrownBy(sent::join).hasCauseInstanceOf(ConsensusException.OutcomeUnknown.class);
@@ -197,10 +197,10 @@ final class ProposalsTest {
 
     @Test
     void afterSessionExpiryOnlyRepeatedCommandsHaveUnknownOutcome() {
-        CompletableFuture<Bytes> twice = add(1).get(0);
+        CompletableFuture<Bytes> twice = add(1).getFirst();
         sender.take(7, PLENTY, 0);
         sender.resend();
-        CompletableFuture<Bytes> once = add(1).get(0);
+        CompletableFuture<Bytes> once = add(1).getFirst();
         sender.take(7, PLENTY, 0);
         sender.sessionExpired();
         sender.takeReports();
@@ -211,9 +211,9 @@ final class ProposalsTest {
 
     @Test
     void afterSessionLossAllSentCommandsHaveUnknownOutcome() {
-        CompletableFuture<Bytes> sent = add(1).get(0);
+        CompletableFuture<Bytes> sent = add(1).getFirst();
         sender.take(7, PLENTY, 0);
-        CompletableFuture<Bytes> kept = add(1).get(0);
+        CompletableFuture<Bytes> kept = add(1).getFirst();
         sender.sessionLost();
         sender.takeReports();
         assertThatThrownBy(sent::join).hasCauseInstanceOf(ConsensusException.OutcomeUnknown.class);
@@ -222,9 +222,9 @@ final class ProposalsTest {
 
     @Test
     void closeFailsAllCommandsAndRejectsNewOnes() {
-        CompletableFuture<Bytes> sent = add(1).get(0);
+        CompletableFuture<Bytes> sent = add(1).getFirst();
         sender.take(7, PLENTY, 0);
-        CompletableFuture<Bytes> kept = add(1).get(0);
+        CompletableFuture<Bytes> kept = add(1).getFirst();
         sender.close(new ConsensusException.Halted("closed"));
         assertThatThrownBy(sent::join).hasCauseInstanceOf(ConsensusException.OutcomeUnknown.class);
         assertThatThrownBy(kept::join).hasCauseInstanceOf(ConsensusException.Halted.class);
@@ -275,7 +275,7 @@ final class ProposalsTest {
 
     @Test
     void nothingIsSentBetweenTheExpiryOfASessionAndTheNextRun() {
-        CompletableFuture<Bytes> twice = add(1).get(0);
+        CompletableFuture<Bytes> twice = add(1).getFirst();
         sender.take(7, PLENTY, 0);
         sender.resend();
         sender.take(7, PLENTY, 0);
@@ -322,7 +322,7 @@ final class ProposalsTest {
         callbacks.close();
         proposals = new Proposals(countMax, bytesMax, new SendQueue<>(TIMEOUT), () -> 0, MemoryBudget.of(1L << 30));
         sender = new ProposalSender(proposals, callbacks, TIMEOUT);
-        completions = new ProposalCompletions(proposals, callbacks, deadline -> {});
+        completions = new ProposalCompletions(proposals, callbacks, _ -> {});
     }
 
     private static List<Reply> replies(Bytes... replies) {

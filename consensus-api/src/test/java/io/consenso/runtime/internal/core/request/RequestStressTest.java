@@ -55,7 +55,7 @@ final class RequestStressTest {
 
     private final Proposals proposals = new Proposals(PLACES, 1 << 20, new SendQueue<>(TIMEOUT), () -> 0, budget);
     private final ProposalSender sender = new ProposalSender(proposals, callbacks, TIMEOUT);
-    private final ProposalCompletions completions = new ProposalCompletions(proposals, callbacks, deadline -> {});
+    private final ProposalCompletions completions = new ProposalCompletions(proposals, callbacks, _ -> {});
     private final AtomicLong session = new AtomicLong(1);
     private final Set<Long> applied = ConcurrentHashMap.newKeySet();
 
@@ -196,7 +196,7 @@ final class RequestStressTest {
             while (answered.get() < ANSWERS && System.nanoTime() - began < TimeUnit.MINUTES.toNanos(1)) {
                 List<Long> burst = IntStream.rangeClosed(
                                 0, ThreadLocalRandom.current().nextInt(8))
-                        .mapToObj(i -> submitOne(ids.incrementAndGet(), submit))
+                        .mapToObj(_ -> submitOne(ids.incrementAndGet(), submit))
                         .toList();
                 for (long id : burst) {
                     answered.addAndGet(isAnswered(id) ? 1 : 0);
@@ -226,11 +226,11 @@ final class RequestStressTest {
 
     private boolean isAnswered(long id) throws Exception {
         CompletableFuture<Bytes> future = futures.remove(id);
-        CompletableFuture.anyOf(future.handle((value, failure) -> null), crash).get(1, TimeUnit.MINUTES);
+        CompletableFuture.anyOf(future.handle((_, _) -> null), crash).get(1, TimeUnit.MINUTES);
         try {
             assertThat(future.get().toLong()).isEqualTo(id);
             return true;
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             return false;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof ConsensusException.Overloaded) {

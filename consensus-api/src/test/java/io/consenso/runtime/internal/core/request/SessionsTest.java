@@ -36,10 +36,10 @@ final class SessionsTest {
     @Test
     void repliesOfIdleSessionsMakeRoomForThoseOfALiveOne() {
         for (int i = 1; i <= 15; i++) {
-            sessions.advanceTo(i, expired -> {});
+            sessions.advanceTo(i, _ -> {});
             addMegabytes(sessions.open(request(i, 1_000_000)), 1);
         }
-        sessions.advanceTo(15 + Sessions.LIVE_MILLIS, expired -> {});
+        sessions.advanceTo(15 + Sessions.LIVE_MILLIS, _ -> {});
         Sessions.Session live = sessions.open(request(16, 1_000_000));
         addMegabytes(live, 14);
 
@@ -158,11 +158,11 @@ final class SessionsTest {
     @Test
     void longestIdleSessionsExpireIfThereAreTooMany() {
         long first = sessions.open(request(1, Long.MAX_VALUE)).id();
-        sessions.advanceTo(1, expired -> {});
+        sessions.advanceTo(1, _ -> {});
         for (int i = 2; i <= Sessions.SESSIONS_MAX; i++) {
             sessions.open(request(i, Long.MAX_VALUE));
         }
-        sessions.advanceTo(2, expired -> {});
+        sessions.advanceTo(2, _ -> {});
         sessions.use(first);
         Sessions restored = newSessions();
         restored.restore(sessions.capture());
@@ -179,7 +179,7 @@ final class SessionsTest {
 
     @Test
     void snapshotContainsAllSessions() {
-        sessions.advanceTo(7_000, expired -> {});
+        sessions.advanceTo(7_000, _ -> {});
         Sessions.Session session = sessions.open(request(1, 100));
         List<Reply> replies =
                 List.of(Reply.of(Bytes.ofUtf8("one")), Reply.rejection(Bytes.ofUtf8("two")), Reply.of(Bytes.EMPTY));
@@ -191,8 +191,8 @@ final class SessionsTest {
         restored.restore(sessions.capture());
         assertThat(restored.capture()).isEqualTo(sessions.capture());
         assertThat(restored.open(request(1, 100)).replies()).isEqualTo(replies);
-        assertThat(restored.advanceTo(0, expired -> {})).isEqualTo(7_000);
-        restored.advanceTo(7_100, expired -> {});
+        assertThat(restored.advanceTo(0, _ -> {})).isEqualTo(7_000);
+        restored.advanceTo(7_100, _ -> {});
         assertThat(restored.find(session.id())).isEmpty();
     }
 
@@ -214,9 +214,9 @@ final class SessionsTest {
     void repliesExpireAfterAMinute() {
         Sessions.Session session = sessions.open(request(1, 1_000_000));
         session.applied(1, Reply.of(Bytes.ofUtf8("one")));
-        sessions.advanceTo(Sessions.REPLY_MILLIS_MAX - 1, expired -> {});
+        sessions.advanceTo(Sessions.REPLY_MILLIS_MAX - 1, _ -> {});
         assertThat(session.replies()).hasSize(1);
-        sessions.advanceTo(Sessions.REPLY_MILLIS_MAX, expired -> {});
+        sessions.advanceTo(Sessions.REPLY_MILLIS_MAX, _ -> {});
         assertThat(session.replies()).isEmpty();
         assertThat(session.isNext(1, 1)).as("still applied once").isFalse();
     }
@@ -236,7 +236,7 @@ final class SessionsTest {
             int nonce = random.nextInt(5);
             int size = random.nextInt(3) == 0 ? 2 << 20 : 10;
             for (Sessions table : List.of(sessions, restored)) {
-                table.advanceTo(time, expired -> {});
+                table.advanceTo(time, _ -> {});
                 Sessions.Session session = table.open(request(nonce, 50_000 + 20_000 * nonce));
                 session.forgetBelow(session.lastSequence() - 10);
                 session.applied(session.lastSequence() + 1, Reply.of(Bytes.wrap(new byte[size])));

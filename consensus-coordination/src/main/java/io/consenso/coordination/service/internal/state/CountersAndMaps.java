@@ -153,7 +153,7 @@ public final class CountersAndMaps {
     }
 
     void restore(EntryState entry) {
-        maps.computeIfAbsent(entry.getMap(), unknown -> new TreeMap<>()).put(entry.getKey(), entry);
+        maps.computeIfAbsent(entry.getMap(), _ -> new TreeMap<>()).put(entry.getKey(), entry);
     }
 
     private Optional<EntryState> find(String map, String key) {

@@ -182,7 +182,8 @@ public final class Format1 {
     }
 
     private static boolean hasSessions(List<RequestState> requests) {
-        return !requests.isEmpty() && requests.get(0).getUnknownFields().hasField(SessionRequest.SESSION_FIELD_NUMBER);
+        return !requests.isEmpty()
+                && requests.getFirst().getUnknownFields().hasField(SessionRequest.SESSION_FIELD_NUMBER);
     }
 
     private static List<RequestState> translate(List<RequestState> requests) throws InvalidProtocolBufferException {

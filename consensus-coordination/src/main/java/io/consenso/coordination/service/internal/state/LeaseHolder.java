@@ -40,11 +40,11 @@ public final class LeaseHolder {
     }
 
     void add(QueueKey queue, RequestId request) {
-        requests.computeIfAbsent(queue, unknown -> new TreeSet<>()).add(request);
+        requests.computeIfAbsent(queue, _ -> new TreeSet<>()).add(request);
     }
 
     void remove(QueueKey queue, RequestId request) {
-        requests.computeIfPresent(queue, (key, all) -> all.remove(request) && all.isEmpty() ? null : all);
+        requests.computeIfPresent(queue, (_, all) -> all.remove(request) && all.isEmpty() ? null : all);
     }
 
     boolean isEmpty() {

@@ -178,7 +178,7 @@ public final class RecentEvents implements MachineObserver {
                 answer.setSkipsEntries(answer.getSkipsEntries() || event.hasEntry());
                 continue;
             }
-            if (!entry.isEmpty() && entry.get(0).getIndex() != event.getIndex()) {
+            if (!entry.isEmpty() && entry.getFirst().getIndex() != event.getIndex()) {
                 answer.addAllEvents(entry);
                 entry.clear();
             }

@@ -54,8 +54,8 @@ final class DescriptorPaths {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(DESCRIPTORS, link -> leadsTo(link, real))) {
             List<Path> links = new ArrayList<>();
             found.forEach(links::add);
-            isHeld = links.size() == 1 && HELD.add(new Held(links.get(0), channel));
-            return isHeld ? Optional.of(links.get(0)) : Optional.empty();
+            isHeld = links.size() == 1 && HELD.add(new Held(links.getFirst(), channel));
+            return isHeld ? Optional.of(links.getFirst()) : Optional.empty();
         } finally {
             if (!isHeld) {
                 channel.close();
@@ -66,7 +66,7 @@ final class DescriptorPaths {
     private static boolean leadsTo(Path link, Path real) {
         try {
             return Files.readSymbolicLink(link).equals(real);
-        } catch (IOException closedMeanwhile) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -17,7 +17,7 @@ public final class MissingFiles {
         try {
             file.getFileSystem().provider().checkAccess(file);
             return false;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return true;
         } catch (FileSystemException e) {
             Path parent = file.getParent();

@@ -17,7 +17,7 @@ final class TemporaryDirectories {
         for (String name : List.of(System.getProperty("java.io.tmpdir", "/tmp"), "/tmp", "/var/tmp")) {
             try {
                 places.add(Path.of(name).toAbsolutePath());
-            } catch (InvalidPathException e) {
+            } catch (InvalidPathException _) {
                 // The locale of this process lacks a letter of the name.
             }
         }

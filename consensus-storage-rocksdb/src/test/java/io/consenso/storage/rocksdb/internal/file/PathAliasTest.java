@@ -61,7 +61,7 @@ final class PathAliasTest {
 
     @Test
     void namesTheRemedyIfNothingServes() {
-        assertThatThrownBy(() -> PathAlias.of(root, path -> false, List.of(root)))
+        assertThatThrownBy(() -> PathAlias.of(root, _ -> false, List.of(root)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("set java.io.tmpdir");
     }

@@ -74,7 +74,7 @@ final class CheckedEffects implements Effects {
     @Override
     public boolean cancel(String name) {
         call(effects -> new EffectCall.Cancel(name, effects.cancel(name)));
-        return ((EffectCall.Cancel) calls.get(calls.size() - 1)).wasSet();
+        return ((EffectCall.Cancel) calls.getLast()).wasSet();
     }
 
     @Override

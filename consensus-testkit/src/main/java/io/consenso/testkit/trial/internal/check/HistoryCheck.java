@@ -46,7 +46,7 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
 
     /** Tries the order of the log first, which is nearly always an explanation, and then all others. */
     public void requireLinearizable(Model<?> model) {
-        if (unexplained(model, place -> false).isPresent()) {
+        if (unexplained(model, _ -> false).isPresent()) {
             Linearizability.check(history, model).requireLinearizable();
         }
     }
@@ -64,7 +64,7 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
             String replies = model.describeReplies(unexplained.get());
             if (!machines.arePlain()
                     || rollout.isPresent()
-                    || !unexplained(model, place -> false).equals(unexplained)) {
+                    || !unexplained(model, _ -> false).equals(unexplained)) {
                 throw new AssertionError(
                         "not linearizable: one state machine that applies the log does not explain operation "
                                 + unexplained.get().id() + " of " + unexplained.get() + replies);
@@ -79,7 +79,7 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
         boolean isOne = history.operations().stream()
                 .anyMatch(operation -> operation.key().isEmpty());
         for (Operation operation : history.operations()) {
-            objects.computeIfAbsent(isOne ? "" : operation.key(), key -> new ArrayList<>())
+            objects.computeIfAbsent(isOne ? "" : operation.key(), _ -> new ArrayList<>())
                     .add(operation);
         }
         for (List<Operation> operations : objects.values()) {

@@ -106,8 +106,8 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         Notice notice = notices.removeFirst().getKey();
         if (notice instanceof Notice.Rise rise) {
             version = rise.version();
-            if (version > running.get(0).versionMax()) {
-                running.remove(0).driver().close();
+            if (version > running.getFirst().versionMax()) {
+                running.removeFirst().driver().close();
             }
         }
         running.forEach(each -> tell(each, notice));
@@ -123,7 +123,7 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
                 case Notice.Expiry(long session, long timeMillis) -> on.state().sessionExpired(session, timeMillis);
                 case Notice.HistoryStart(long timeMillis) -> on.state().historyBegan(timeMillis);
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // The replicas have met the same exception, and have continued.
         }
         on.driver().entryApplied();
@@ -173,7 +173,7 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         boolean isCommand = operation.kind() == Operation.Kind.COMMAND;
         List<Bytes> replies = new ArrayList<>();
         running.forEach(each -> replies.add(isCommand ? applyEntry(each, operation) : query(each, operation)));
-        Bytes own = replies.get(replies.size() - 1);
+        Bytes own = replies.getLast();
         Optional<Bytes> fitting = (isCommand ? List.of(own) : replies)
                 .stream().filter(reply -> explains(operation, reply)).findFirst();
         if (fitting.isEmpty()) {
@@ -205,7 +205,7 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         if (own == null || operation.outcome() != Operation.Outcome.OK) {
             return "";
         }
-        Decoding decoding = Decoding.of(running.get(running.size() - 1).state());
+        Decoding decoding = Decoding.of(running.getLast().state());
         String request = operation.kind() == Operation.Kind.COMMAND
                 ? "applies " + decoding.command(operation.asked())
                 : "is asked " + decoding.query(operation.asked());

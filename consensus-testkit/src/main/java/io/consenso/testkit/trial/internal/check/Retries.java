@@ -67,10 +67,10 @@ public final class Retries {
                     .filter(attempt -> agreement.timesApplied(attempt.id()) > 0)
                     .sorted(Comparator.comparingInt(attempt -> agreement.placeOf(attempt.id())))
                     .toList();
-            applied.forEach(attempt -> requireSameOutcome(applied.get(0), attempt, agreement));
+            applied.forEach(attempt -> requireSameOutcome(applied.getFirst(), attempt, agreement));
             if (attempts.size() > 1) {
-                Operation last = attempts.get(attempts.size() - 1);
-                long effective = (applied.isEmpty() ? last : applied.get(0)).id();
+                Operation last = attempts.getLast();
+                long effective = (applied.isEmpty() ? last : applied.getFirst()).id();
                 endings.put(effective, last);
                 attempts.stream()
                         .map(Operation::id)

@@ -211,7 +211,7 @@ final class SampleFile {
     }
 
     private boolean isAt(String keyword) {
-        return !lines.isEmpty() && lines.getFirst().get(0).equals(keyword);
+        return !lines.isEmpty() && lines.getFirst().getFirst().equals(keyword);
     }
 
     private Fields take(String keyword) {

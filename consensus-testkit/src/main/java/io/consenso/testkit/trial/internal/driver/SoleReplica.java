@@ -111,10 +111,9 @@ public final class SoleReplica implements AutoCloseable {
         this.build = build;
         this.name = name;
         cluster = SimulatedCluster.of(simulation, engine, 1, this::newMachine)
-                .options(
-                        any -> OPTIONS.toBuilder().version(this.build.version()).build())
-                .storage((any, simulated) -> new Copying(simulated))
-                .host((any, host) -> new LeasesOnWallClock(host))
+                .options(_ -> OPTIONS.toBuilder().version(this.build.version()).build())
+                .storage((_, simulated) -> new Copying(simulated))
+                .host((_, host) -> new LeasesOnWallClock(host))
                 .closingMachines();
         peer = cluster.peer(1);
         node = cluster.node(peer);
@@ -181,7 +180,7 @@ public final class SoleReplica implements AutoCloseable {
     }
 
     private void killAndStart() {
-        timers.replaceAll((timer, waiting) -> new Waiting(waiting.timer(), timeMillis()));
+        timers.replaceAll((_, waiting) -> new Waiting(waiting.timer(), timeMillis()));
         node.kill();
         node.restart();
         awaitLog();
@@ -323,7 +322,7 @@ public final class SoleReplica implements AutoCloseable {
                             new Waiting(
                                     new Outcome.Timer(timer.millis(), timer.command(), timer.isLease()),
                                     timeMillis())));
-            String last = page.get(page.size() - 1).name();
+            String last = page.getLast().name();
             page = await("list its timers", node.call(() -> replica.timers("", last)));
         }
     }

@@ -36,7 +36,7 @@ record StoredReplica(
 
     /** Copies the disk of the only member, which has a snapshot. */
     static StoredReplica of(SimulatedCluster<?> group) throws IOException {
-        SimulatedNode node = group.nodes().get(0);
+        SimulatedNode node = group.nodes().getFirst();
         Storage storage = node.storage();
         SnapshotStore snapshots = storage.snapshots(group.name());
         SnapshotStore.Stored latest = snapshots.latest().orElseThrow();
@@ -71,19 +71,19 @@ record StoredReplica(
 
     /** Fills the disk of the only member, which has not started. */
     void writeLog(SimulatedCluster<?> group, List<Entry> entries) throws IOException {
-        group.storage((node, simulated) -> new ForwardingStorage(simulated) {
+        group.storage((_, simulated) -> new ForwardingStorage(simulated) {
             @Override
             public long storageId() {
                 return StoredReplica.this.storageId;
             }
         });
         Log.Batch all = new Log.Batch(Optional.of(hardState), OptionalLong.empty(), entries, Optional.empty());
-        group.nodes().get(0).storage().write(List.of(new Storage.GroupBatch(group.name(), all)));
+        group.nodes().getFirst().storage().write(List.of(new Storage.GroupBatch(group.name(), all)));
     }
 
     /** Adds the snapshot to that disk. */
     void writeSnapshot(SimulatedCluster<?> group) throws IOException {
-        SimulatedNode node = group.nodes().get(0);
+        SimulatedNode node = group.nodes().getFirst();
         try (SnapshotStore.Writing writing =
                 node.storage().snapshots(group.name()).create(meta)) {
             snapshot.writeTo(writing.out());

@@ -79,7 +79,7 @@ public final class Application {
         if (answer.isDone()) {
             return;
         }
-        answer.whenComplete((reply, failure) -> {
+        answer.whenComplete((_, failure) -> {
             if (failure instanceof ConsensusException.Overloaded) {
                 count("overloaded");
             }

@@ -23,7 +23,7 @@ public final class Rollout {
     public Rollout(Simulation simulation, Build old, Build next, Machines<?> newMachines) {
         this.old = old;
         this.next = next;
-        oldMachines = Machines.of(directory -> old.machines().get());
+        oldMachines = Machines.of(_ -> old.machines().get());
         steps = new RolloutSteps(simulation, next.version() > old.version());
         if (oldMachines.hasEffects() != newMachines.hasEffects()) {
             throw new IllegalArgumentException(
@@ -54,7 +54,7 @@ public final class Rollout {
      * @param applied returns how many commands the group with the load has applied
      */
     public void start(List<? extends SimulatedCluster<?>> groups, Duration within, IntSupplier applied) {
-        steps.start(groups.get(0).nodes(), within, applied, () -> hasRisen(groups));
+        steps.start(groups.getFirst().nodes(), within, applied, () -> hasRisen(groups));
     }
 
     public RolloutSteps steps() {

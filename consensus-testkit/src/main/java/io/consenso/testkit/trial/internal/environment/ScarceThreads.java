@@ -75,7 +75,7 @@ final class ScarceThreads extends ForwardingHost implements AuditingHost {
         private void run(Runnable task) {
             try {
                 ScopedValue.where(IN_TASK, true).run(task);
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 // The lane continues with the next task.
             }
         }

@@ -129,7 +129,7 @@ public final class Client {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
     private void askAndWait() {
-        askContact().whenComplete((reply, failure) -> start());
+        askContact().whenComplete((_, _) -> start());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
@@ -154,7 +154,7 @@ public final class Client {
         if (remote.isPresent()) {
             return askRemotely(next());
         }
-        return ask(contact).whenComplete((reply, failure) -> {
+        return ask(contact).whenComplete((_, failure) -> {
             if (failure != null || random.nextInt(10) == 0) {
                 contact = anyMember();
             }
@@ -171,7 +171,7 @@ public final class Client {
         if (stopped) {
             return false;
         }
-        var unused = remote.isPresent() ? askRemotely(request) : ask(anyMember(), request);
+        var _ = remote.isPresent() ? askRemotely(request) : ask(anyMember(), request);
         return true;
     }
 
@@ -192,7 +192,7 @@ public final class Client {
 
     /** The client's own queries may take all its places. So it sends no others for a while if this one is refused. */
     public CompletableFuture<Bytes> askRemotely(boolean isQuery) {
-        return askRemotely(drawn(requests.next(random, number), isQuery)).whenComplete((reply, failure) -> {
+        return askRemotely(drawn(requests.next(random, number), isQuery)).whenComplete((_, failure) -> {
             if (isQuery && failure != null && failure.getCause() instanceof ConsensusException.Overloaded) {
                 pause(AFTER_OVERLOAD);
             }
@@ -252,7 +252,7 @@ public final class Client {
             cluster.node(peer).host().await(answer, limit.toNanos());
             return answer;
         };
-        return follow(peer, invocation, cluster.batch(peer, List.of(blocking)).get(0));
+        return follow(peer, invocation, cluster.batch(peer, List.of(blocking)).getFirst());
     }
 
     /** A request in the history, which can be submitted on a replica. */

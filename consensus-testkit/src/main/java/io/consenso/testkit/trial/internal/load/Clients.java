@@ -86,7 +86,7 @@ public final class Clients {
 
     /** Returns the client that always waits for its answers. */
     public Client first() {
-        return clients.get(0);
+        return clients.getFirst();
     }
 
     /** Returns the client that is not on a member. Half of the runs have one. */

@@ -34,9 +34,8 @@ public final class LocalScans {
     private void scanLater(PeerId peer) {
         cluster.simulation().after(Duration.ofMillis(1 + random.nextInt(MILLIS_MAX)), () -> {
             if (!application.isCalm()) {
-                var unused = cluster.call(
-                                peer, replica -> replica.read(StateView.class, ReadMode.LOCAL, view -> scan(peer)))
-                        .whenComplete((result, failure) -> scanLater(peer));
+                var _ = cluster.call(peer, replica -> replica.read(StateView.class, ReadMode.LOCAL, _ -> scan(peer)))
+                        .whenComplete((_, _) -> scanLater(peer));
             }
         });
     }

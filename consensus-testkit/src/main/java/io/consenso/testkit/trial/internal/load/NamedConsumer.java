@@ -74,7 +74,7 @@ public final class NamedConsumer {
                     && cluster.replica(node.peer())
                             .filter(replica -> !consuming.contains(replica))
                             .isPresent()) {
-                var unused = node.call(() -> {
+                var _ = node.call(() -> {
                     cluster.replica(node.peer()).filter(consuming::add).ifPresent(replica -> consume(node, replica));
                     return CompletableFuture.completedFuture(true);
                 });
@@ -86,7 +86,7 @@ public final class NamedConsumer {
     private void consume(SimulatedNode node, Replica replica) {
         try {
             replica.consume("trial", new Handler(node));
-        } catch (ConsensusException.Halted e) {
+        } catch (ConsensusException.Halted _) {
             application.count("consumers of halted replicas");
         }
     }
@@ -162,7 +162,7 @@ public final class NamedConsumer {
             application.count("consumer blocks");
             try {
                 node.takes(Duration.ofMillis(1L << random.nextInt(DELAY_MILLIS_BITS)));
-            } catch (IllegalStateException e) {
+            } catch (IllegalStateException _) {
                 require(false, "runs on a lane that must not block");
             }
         }

@@ -55,7 +55,7 @@ public final class Requests {
         Workload workload = workloads.apply(random);
         if (workload instanceof PerClient each) {
             Workload.SimulatedClient client = clients.computeIfAbsent(
-                    Map.entry(each, number), first -> each.clients().apply(number));
+                    Map.entry(each, number), _ -> each.clients().apply(number));
             return new Drawn(client.next(random), client);
         }
         return new Drawn(workload.next(random, number), null);

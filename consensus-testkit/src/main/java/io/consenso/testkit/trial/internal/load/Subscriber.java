@@ -129,7 +129,7 @@ public final class Subscriber {
         }
         Subscription subscription = new Subscription(contact.node());
         current = subscription;
-        var unused = contact.node()
+        var _ = contact.node()
                 .call(() -> {
                     contact.calls()
                             .get()
@@ -137,7 +137,7 @@ public final class Subscriber {
                                     calls -> calls.events(position).subscribe(subscription), subscription::end);
                     return subscription.ended;
                 })
-                .whenComplete((result, crash) -> start());
+                .whenComplete((_, _) -> start());
     }
 
     public void stop() {
@@ -239,7 +239,7 @@ public final class Subscriber {
             application.count("subscriber blocks");
             try {
                 node.takes(time);
-            } catch (IllegalStateException e) {
+            } catch (IllegalStateException _) {
                 require(false, "runs on a lane that must not block");
             }
         }
@@ -273,7 +273,7 @@ public final class Subscriber {
         void later(Duration delay, Runnable action) {
             simulation.after(delay, () -> {
                 if (!isOver()) {
-                    var unused = node.call(() -> {
+                    var _ = node.call(() -> {
                         action.run();
                         return CompletableFuture.completedFuture(true);
                     });

@@ -181,7 +181,7 @@ public final class FoundingCheck {
             // A sole founder may have lost its write, so it has promised nothing.
             Set<PeerId> first = standing.founders().orElseThrow().voters();
             first.stream()
-                    .filter(voter -> first.size() > 1)
+                    .filter(_ -> first.size() > 1)
                     .map(this::seen)
                     .forEach(voter -> voter.confirmer = voter.firstBound);
         }

@@ -92,8 +92,7 @@ public final class ProcessOperator {
                 stopped.add(node.peer());
             }
         };
-        var unused = cluster.closeAutopilot(node.peer())
-                .whenComplete((closed, crashed) -> simulation.after(Duration.ZERO, end));
+        var _ = cluster.closeAutopilot(node.peer()).whenComplete((_, _) -> simulation.after(Duration.ZERO, end));
     }
 
     public void restart(PeerId peer) {
@@ -125,7 +124,7 @@ public final class ProcessOperator {
                     .distinct()
                     .forEach(peer -> follow("start", peer, recalled::add));
             if (missing.isEmpty() && !isFormed && !named(UNFORMED, advice).isEmpty()) {
-                follow("delete the data of", named(UNFORMED, advice).get(0), cluster::loseDisk);
+                follow("delete the data of", named(UNFORMED, advice).getFirst(), cluster::loseDisk);
                 return;
             }
             named(TOO_OLD, advice).stream().limit(1).forEach(peer -> follow("upgrade", peer, this::restart));

@@ -69,7 +69,7 @@ public final class WantedLists {
         Set<PeerId> list = new TreeSet<>();
         while (!isGroup(list)) {
             list.clear();
-            cluster.peers().stream().filter(peer -> random.nextInt(5) < 3).forEach(list::add);
+            cluster.peers().stream().filter(_ -> random.nextInt(5) < 3).forEach(list::add);
         }
         return list;
     }
@@ -156,6 +156,6 @@ public final class WantedLists {
     }
 
     private Source source(PeerId peer) {
-        return sources.computeIfAbsent(peer, key -> new Source());
+        return sources.computeIfAbsent(peer, _ -> new Source());
     }
 }

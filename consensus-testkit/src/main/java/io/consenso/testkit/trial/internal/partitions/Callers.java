@@ -86,7 +86,7 @@ final class Callers {
     private void later(int client, Optional<Caller> remote) {
         simulation.after(Duration.ofNanos(random.nextLong(shape.intervals(6).toNanos())), () -> {
             if (!isStopped) {
-                var unused = remote.or(() -> member(Shape.oneOf(random, shape.nodes())))
+                var _ = remote.or(() -> member(Shape.oneOf(random, shape.nodes())))
                         .map(caller -> ask(caller, client))
                         .orElse(CompletableFuture.completedFuture(true))
                         .thenRun(() -> later(client, remote.map(this::mayReplace)));
@@ -112,7 +112,7 @@ final class Callers {
             Workload.Request request = drawn.request();
             int partition = partitionOf(request).orElseGet(() -> random.nextInt(shape.count()));
             if (!request.isQuery()) {
-                commands.computeIfAbsent(partition, first -> new ArrayList<>())
+                commands.computeIfAbsent(partition, _ -> new ArrayList<>())
                         .add((long) partitions.get(partition).history().size());
             }
             all = all.thenCombine(send(caller, client, partition, drawn), Boolean::logicalAnd);
@@ -144,7 +144,7 @@ final class Callers {
         if (isStopped || members.isEmpty()) {
             return false;
         }
-        var unused = send(members.get(random.nextInt(members.size())), client, partition, drawn);
+        var _ = send(members.get(random.nextInt(members.size())), client, partition, drawn);
         return true;
     }
 

@@ -114,11 +114,10 @@ final class CheckedPartition<S extends ReplicatedState> {
         CheckedMachine.Checks<ReplicatedState> checks = new CheckedMachine.Checks<>(
                 agreement,
                 effects,
-                state -> started.digest().getAsLong(),
+                _ -> started.digest().getAsLong(),
                 new Environment.StateSize(0, Duration.ZERO, Duration.ZERO, 0),
                 application);
-        CheckedMachine<?> machine =
-                new CheckedMachine<>(node.peer(), started.state(), checks, started.disk(), version -> {});
+        CheckedMachine<?> machine = new CheckedMachine<>(node.peer(), started.state(), checks, started.disk(), _ -> {});
         machine.beforeLoad(fault);
         machines.put(node.peer(), machine);
         return TimedMachine.of(node, true, machine.asReplicated());

@@ -49,7 +49,7 @@ final class FullDisks {
         recovery.require(isRelieved, "the added nodes " + added + " do not join, or do not relieve the full disks");
         before.stream()
                 .filter(node -> !isFull(node))
-                .forEach(node -> run.operator().count("full disks that added nodes have relieved"));
+                .forEach(_ -> run.operator().count("full disks that added nodes have relieved"));
         run.operator().note("all disks have space");
         before.forEach(node -> run.simulation().node(node).disk().lowOnSpace(false));
         recovery.rests("after full disks");

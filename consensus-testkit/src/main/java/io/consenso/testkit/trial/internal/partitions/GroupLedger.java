@@ -125,9 +125,7 @@ final class GroupLedger {
 
     private boolean isCurrent(Copy copy) {
         return identities.isEmpty()
-                || copy.identity()
-                        .filter(identities.get(identities.size() - 1)::differsFrom)
-                        .isEmpty();
+                || copy.identity().filter(identities.getLast()::differsFrom).isEmpty();
     }
 
     /** Returns whether the node has had the log up to the members with this index. */
@@ -170,7 +168,7 @@ final class GroupLedger {
     private Stream<Membership> inPlay() {
         return Stream.concat(committed.stream(), copies.values().stream().flatMap(copy -> switch (copy.standing()
                 .phase()) {
-            case FOUNDING -> copy.standing().founders().filter(any -> committed.isEmpty()).stream();
+            case FOUNDING -> copy.standing().founders().filter(_ -> committed.isEmpty()).stream();
             case MEMBER -> Stream.of(copy.members()).filter(members -> members.index() > index());
             case EMPTY, RESTORED, OUTSIDE -> Stream.<Membership>empty();
         }));

@@ -35,7 +35,7 @@ final class Lists {
 
     private Set<PeerId> any() {
         Set<PeerId> drawn = new TreeSet<>();
-        shape.nodes().stream().filter(node -> random.nextInt(3) > 0).forEachOrdered(drawn::add);
+        shape.nodes().stream().filter(_ -> random.nextInt(3) > 0).forEachOrdered(drawn::add);
         return drawn;
     }
 
@@ -86,11 +86,11 @@ final class Lists {
 
     /** Lets an interval pass. */
     void step(boolean mayFail) {
-        failing.removeIf(node -> random.nextInt(10) == 0);
+        failing.removeIf(_ -> random.nextInt(10) == 0);
         if (mayFail && random.nextInt(200) == 0) {
             failing.add(Shape.oneOf(random, shape.nodes()));
         }
-        read.replaceAll((node, list) -> random.nextInt(lag) == 0 ? newest : list);
+        read.replaceAll((_, list) -> random.nextInt(lag) == 0 ? newest : list);
     }
 
     void agree() {

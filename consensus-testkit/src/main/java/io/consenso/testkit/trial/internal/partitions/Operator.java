@@ -82,7 +82,7 @@ final class Operator {
         knowing.addAll(lists.newest());
         simulation
                 .network()
-                .filter((from, to, group, frame) -> isDirectoryCut && group.equals(directory)
+                .filter((_, _, group, _) -> isDirectoryCut && group.equals(directory)
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
     }
@@ -135,9 +135,9 @@ final class Operator {
             }
         }
         if (restorePeriod > 0 && rules.directory().committed().isPresent() && isDue(hasServed ? 50 : 5)) {
-            var unused = cluster.backup(directory).thenAccept(backups::add);
+            var _ = cluster.backup(directory).thenAccept(backups::add);
         }
-        restoredOn = restoredOn.filter(node -> rules.directory().committed().isEmpty());
+        restoredOn = restoredOn.filter(_ -> rules.directory().committed().isEmpty());
         List.copyOf(closing.keySet()).forEach(this::followClosing);
     }
 
@@ -248,7 +248,7 @@ final class Operator {
     /** The schedule restarts only the nodes that it has stopped, so a node that the operator stops runs an idle process. */
     private void uninstall(PeerId node) {
         started.remove(node);
-        simulation.node(node).program(process -> {});
+        simulation.node(node).program(_ -> {});
     }
 
     private void start(PeerId node) {

@@ -108,7 +108,7 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         for (int number = 0; number < shape.count(); number++) {
             int partition = number;
             Machines<S> kind = divided.machines()
-                    .map(factory -> Machines.<S>of(directory -> factory.apply(partition)))
+                    .map(factory -> Machines.<S>of(_ -> factory.apply(partition)))
                     .orElse(same);
             partitions.add(new CheckedPartition<>(
                     cluster.group(partition, shape.count()),

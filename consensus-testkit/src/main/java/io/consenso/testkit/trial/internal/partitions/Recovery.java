@@ -204,7 +204,7 @@ final class Recovery {
                                 .filter(own -> own.health().isReady())
                                 .isPresent());
         Optional<Placement> settled = Optional.of(Shape.oneOf(random, wanted))
-                .filter(any -> isQuiet)
+                .filter(_ -> isQuiet)
                 .flatMap(node -> cluster.placement(node, shape.interval()))
                 .filter(placement -> placement.isSettled() && isTrue(placement));
         settled.ifPresent(this::requireBalanced);
@@ -256,7 +256,7 @@ final class Recovery {
             within(random.nextInt(8), () -> false);
         }
         String zone =
-                shape.zone(joining.filter(any -> random.nextInt(4) > 0).orElseGet(() -> Shape.oneOf(random, before)));
+                shape.zone(joining.filter(_ -> random.nextInt(4) > 0).orElseGet(() -> Shape.oneOf(random, before)));
         List<PeerId> lost = shape.nodes().stream()
                 .filter(node -> shape.zone(node).equals(zone))
                 .toList();
@@ -279,9 +279,7 @@ final class Recovery {
                         () -> cluster.placement(asked, shape.interval()).isPresent()),
                 "without the zone " + zone + ", the directory does not answer");
         simulation.network().heal();
-        lost.stream()
-                .filter(any -> crashes)
-                .forEach(node -> simulation.node(node).restart());
+        lost.stream().filter(_ -> crashes).forEach(node -> simulation.node(node).restart());
         rests("after the loss of a zone");
     }
 

@@ -41,7 +41,7 @@ record Shape(
         }
         Duration interval = electionTimeout.dividedBy(random.nextInt(5) == 0 ? 10 : 5);
         Optional<Duration> silence =
-                Optional.of(interval.multipliedBy(random.nextInt(5, 30))).filter(any -> random.nextInt(3) == 0);
+                Optional.of(interval.multipliedBy(random.nextInt(5, 30))).filter(_ -> random.nextInt(3) == 0);
         ReplicaOptions options = ReplicaOptions.builder()
                 .servesClients(true)
                 .requestTimeout(electionTimeout.multipliedBy(random.nextInt(2, 6)))

@@ -145,12 +145,12 @@ public final class SimulatedPartitions {
         // The code of a process that has died runs on until it blocks.
         BooleanSupplier isAlive = () -> process.isUp() && process.incarnations() == incarnation;
         refusedStarts.remove(peer);
-        process.onDeath(death -> endStart(peer));
-        process.onDeath(death -> Stream.ofNullable(running.remove(peer)).forEach(dead -> see(dead.node())));
+        process.onDeath(_ -> endStart(peer));
+        process.onDeath(_ -> Stream.ofNullable(running.remove(peer)).forEach(dead -> see(dead.node())));
         try {
             Storage storage = checked(peer, program.storage(process), isAlive);
             Node node = Node.start(
-                    knowing(program.transport(process)), self -> storage, program.nodeOptions(), process.host());
+                    knowing(program.transport(process)), _ -> storage, program.nodeOptions(), process.host());
             if (isAlive.getAsBoolean()) {
                 starting.put(peer, node);
             }
@@ -181,7 +181,7 @@ public final class SimulatedPartitions {
     }
 
     GroupLedger ledger(String group) {
-        return ledgers.computeIfAbsent(group, first -> new GroupLedger());
+        return ledgers.computeIfAbsent(group, _ -> new GroupLedger());
     }
 
     /** Brings all ledgers up to date. */
@@ -283,8 +283,8 @@ public final class SimulatedPartitions {
         return tool.call(() -> Client.open(transport, group, ClientOptions.defaults(), tool.host())
                         .admin()
                         .backup(out))
-                .whenComplete((done, failure) -> simulation.after(Duration.ZERO, tool::kill))
-                .thenApply(done -> Bytes.wrap(out.toByteArray()));
+                .whenComplete((_, _) -> simulation.after(Duration.ZERO, tool::kill))
+                .thenApply(_ -> Bytes.wrap(out.toByteArray()));
     }
 
     void abortBackups() {
@@ -299,10 +299,8 @@ public final class SimulatedPartitions {
     /** Asks a node for the placement. Returns empty if the directory does not answer in time. */
     public Optional<Placement> placement(PeerId asked, Duration limit) {
         return on(asked).flatMap(partitions -> {
-            CompletableFuture<Optional<Placement>> placement = simulation
-                    .node(asked)
-                    .call(partitions::placement)
-                    .handle((known, failure) -> Optional.ofNullable(known));
+            CompletableFuture<Optional<Placement>> placement =
+                    simulation.node(asked).call(partitions::placement).handle((known, _) -> Optional.ofNullable(known));
             simulation.runUntil(placement::isDone, limit);
             return placement.getNow(Optional.empty());
         });

@@ -149,7 +149,7 @@ final class BudgetCheck {
     }
 
     private List<PeerId> peers() {
-        return groups.get(0).peers();
+        return groups.getFirst().peers();
     }
 
     private List<Replica> replicas(PeerId peer) {

@@ -41,7 +41,7 @@ public record ClusterPlan(
                 open -> cluster.storage((node, simulated) -> snapshots.watch(node, open.apply(node, simulated))));
         transport.ifPresent(cluster::transport);
         if (hasWitness) {
-            cluster.witnesses(cluster.peers().get(cluster.peers().size() - 1));
+            cluster.witnesses(cluster.peers().getLast());
         }
     }
 }

@@ -82,7 +82,7 @@ final class DigestChecks<S extends ReplicatedState> {
         }
         long deadline = nodes.simulation().now() + group.timeToCatchUp().toNanos();
         while (!isFound() && nodes.simulation().now() < deadline) {
-            var unused = group.clients().first().ask(other, false);
+            var _ = group.clients().first().ask(other, false);
             nodes.verdict().passUntil(this::isFound, group.timeouts(1));
         }
         // A workload may have no command that succeeds.

@@ -52,7 +52,7 @@ final class FeedChecks {
                         nodes.verdict(),
                         feed,
                         "the remote subscriber of " + cluster.name(),
-                        random -> remote.contact(cluster.name()))));
+                        _ -> remote.contact(cluster.name()))));
         subscribers.forEach(Subscriber::start);
         consumer = new NamedConsumer(nodes.simulation(), nodes.application(), nodes.verdict(), feed, cluster);
         consumer.start();

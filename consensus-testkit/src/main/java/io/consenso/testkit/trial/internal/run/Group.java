@@ -119,7 +119,7 @@ final class Group<S extends ReplicatedState> {
                                 .compressSnapshots(nodes.compressesSnapshots())
                                 .version(version(peer))
                                 .build(),
-                        peer.equals(cluster().peers().get(0))))
+                        peer.equals(cluster().peers().getFirst())))
                 .setups(
                         plan.engine().drawsLimits()
                                 ? EnumSet.allOf(MemberSetup.Kind.class)
@@ -127,7 +127,7 @@ final class Group<S extends ReplicatedState> {
                 .listener(Listener::new)
                 .listener(divergences::listener)
                 .listener(application::listener)
-                .host((node, host) -> application.host(host));
+                .host((_, host) -> application.host(host));
         disks = new StateDisks(
                 simulation,
                 application,
@@ -244,7 +244,7 @@ final class Group<S extends ReplicatedState> {
         int incarnation = node.incarnations();
         @SuppressWarnings("unchecked") // all engines of a plan have the same messages
         EngineObserver<M> own = (EngineObserver<M>) observer;
-        return ObservedEngines.observe(traced, own, self -> node.isUp() && node.incarnations() == incarnation);
+        return ObservedEngines.observe(traced, own, _ -> node.isUp() && node.incarnations() == incarnation);
     }
 
     private ReplicatedState newMachine(PeerId peer) {
@@ -253,7 +253,7 @@ final class Group<S extends ReplicatedState> {
                 builds.startsOld(peer, cluster.setup(peer)),
                 ofBuild -> disks.start(cluster.node(peer), cluster.name(), ofBuild));
         CheckedMachine.Checks<ReplicatedState> checks = new CheckedMachine.Checks<>(
-                agreement, effects, state -> started.digest().getAsLong(), environment.state(), application);
+                agreement, effects, _ -> started.digest().getAsLong(), environment.state(), application);
         CheckedMachine<?> machine = new CheckedMachine<>(peer, started.state(), checks, started.disk(), version -> {
             rollout.ifPresent(upgrade -> upgrade.reached(version));
             versions.raised(peer, version, membersWithCommands(peer));

@@ -200,10 +200,10 @@ final class GroupChecks<S extends ReplicatedState> {
             require(simulation.now() < deadline, otherwise + lastFailure);
             var answer = request.get();
             verdict.passUntil(answer::isDone, timeouts(10));
-            isServed = answer.handle((reply, failure) -> failure == null || isRejection(failure))
+            isServed = answer.handle((_, failure) -> failure == null || isRejection(failure))
                     .getNow(false);
             if (!isServed) {
-                lastFailure = answer.handle((reply, failure) -> "; the last one fails with " + failure)
+                lastFailure = answer.handle((_, failure) -> "; the last one fails with " + failure)
                         .getNow("");
                 verdict.pass(timeouts(1).dividedBy(10));
             }

@@ -147,7 +147,7 @@ final class HangChecks {
 
     private boolean sendUntil(BooleanSupplier hangs, PeerId peer, Runnable callback, String effect) {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            var unused = client.ask(peer, false).thenRun(callback);
+            var _ = client.ask(peer, false).thenRun(callback);
             if (verdict.passUntil(hangs, group.timeouts(1))) {
                 nodes.application().count(effect);
                 return true;
@@ -164,10 +164,10 @@ final class HangChecks {
                 if (random.nextBoolean()) {
                     client.askTogether(peer, 1 + random.nextInt(BATCH_MAX));
                 } else {
-                    var unused = client.ask(peer, random.nextBoolean());
+                    var _ = client.ask(peer, random.nextBoolean());
                 }
             }
-            var unused = group.clients().remote().map(remote -> remote.askRemotely(random.nextBoolean()));
+            var _ = group.clients().remote().map(remote -> remote.askRemotely(random.nextBoolean()));
             verdict.pass(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MAX)));
         }
     }

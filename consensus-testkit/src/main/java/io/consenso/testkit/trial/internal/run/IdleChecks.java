@@ -35,7 +35,7 @@ final class IdleChecks<S extends ReplicatedState> {
         this.groups = List.copyOf(groups);
         simulation = nodes.simulation();
         verdict = nodes.verdict();
-        first = groups.get(0);
+        first = groups.getFirst();
         cluster = first.cluster();
     }
 
@@ -68,11 +68,11 @@ final class IdleChecks<S extends ReplicatedState> {
         long deadline = simulation.now()
                 + RecoveryChecks.LATE_FRAMES.toNanos()
                 + first.timeoutsToCatchUp(20).toNanos();
-        Optional<PeerId> keeping = Optional.of(cluster.peers().get(0));
+        Optional<PeerId> keeping = Optional.of(cluster.peers().getFirst());
         while (keeping.isPresent()) {
             first.require(simulation.now() < deadline, keeping.get() + " keeps too much of the log");
             // If nothing was applied since the last snapshot, a new one does not shorten the log.
-            first.serves(cluster.peers().get(0));
+            first.serves(cluster.peers().getFirst());
             cluster.awaitConverged(first.timeToCatchUp());
             cluster.peers()
                     .forEach(peer -> cluster.await(

@@ -100,7 +100,7 @@ final class IsolationChecks {
         CompletableFuture<Bytes> command = client.ask(successor, false);
         List<Operation> sent = group.history().operations();
         // A workload may have only queries.
-        if (sent.get(sent.size() - 1).kind() != Operation.Kind.COMMAND || !succeeds(command)) {
+        if (sent.getLast().kind() != Operation.Kind.COMMAND || !succeeds(command)) {
             return;
         }
         // At least one of two consecutive queries relies on the lease.

@@ -33,7 +33,7 @@ final class LogTimeCheck {
     /** Checks each command of these groups from now on. The time is that of the wall clocks before the first fault. */
     LogTimeCheck(Simulation simulation, List<? extends GroupChecks<?>> groups, Duration faultyFor, long nowMillis) {
         this.simulation = simulation;
-        first = groups.get(0);
+        first = groups.getFirst();
         startMillis = nowMillis - elapsedMillis(simulation);
         drift = faultyFor.dividedBy(10);
         long aheadMillis = AHEAD_MAX.plus(first.timeouts(4)).plus(drift).toMillis();
@@ -45,7 +45,7 @@ final class LogTimeCheck {
     static boolean appliesTo(FaultSchedule schedule) {
         List<Integer> wrong = schedule.faults().stream()
                 .filter(fault -> WRONG_CLOCKS.contains(fault.kind()))
-                .map(fault -> fault.nodes().get(0))
+                .map(fault -> fault.nodes().getFirst())
                 .toList();
         boolean isOneNode = wrong.size() <= 1
                 || (!wrong.contains(Fault.LEADER) && wrong.stream().distinct().count() == 1);

@@ -53,7 +53,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
         this.groups = List.copyOf(groups);
         simulation = nodes.simulation();
         verdict = nodes.verdict();
-        first = groups.get(0);
+        first = groups.getFirst();
         cluster = first.cluster();
     }
 
@@ -81,7 +81,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
             servesAfterRestarts();
         }
         for (int left = rollout.steps().missingCommands(); left > 0; left--) {
-            first.serves(cluster.peersWithData().get(0), false);
+            first.serves(cluster.peersWithData().getFirst(), false);
         }
         awaitAllMembers();
         while (rollout.steps().step()) {
@@ -140,7 +140,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
                     plan.faultyFor().plus(LATE_FRAMES).plus(first.timeouts(1)).toNanos());
         }
         PeerId leader = awaitLeaderOfAll();
-        PeerId follower = cluster.peers().get(leader.equals(cluster.peers().get(0)) ? 1 : 0);
+        PeerId follower = cluster.peers().get(leader.equals(cluster.peers().getFirst()) ? 1 : 0);
         cluster.crash(follower);
         verdict.pass(first.timeouts(2));
         cluster.restart(follower);

@@ -264,7 +264,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
     }
 
     private void start() {
-        long nowMillis = cluster.nodes().get(0).host().wallMillis();
+        long nowMillis = cluster.nodes().getFirst().host().wallMillis();
         simulation.network().filter(traffic);
         simulation.network().options(environment.links());
         for (SimulatedNode node : cluster.nodes()) {
@@ -337,7 +337,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         if (grows) {
             int founders = random.nextBoolean() ? all.size() - 1 : random.nextInt(1, all.size());
             clusters.forEach(
-                    group -> group.voters(peer -> all.subList(0, founders)).joining(all.subList(founders, all.size())));
+                    group -> group.voters(_ -> all.subList(0, founders)).joining(all.subList(founders, all.size())));
         }
     }
 

@@ -59,7 +59,7 @@ public record AddressProbe(Resolver resolver, Executor threads, InetSocketAddres
             throw new IOException("cannot try " + address + ": looking up the name takes too long", e);
         } catch (ExecutionException e) {
             throw new IOException("cannot try " + address + ": " + e.getCause(), e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while trying " + address);
         }
@@ -69,7 +69,7 @@ public record AddressProbe(Resolver resolver, Executor threads, InetSocketAddres
         List<InetSocketAddress> resolved;
         try {
             resolved = resolver.resolve(address);
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             // The name of a lost machine is often gone.
             return false;
         }

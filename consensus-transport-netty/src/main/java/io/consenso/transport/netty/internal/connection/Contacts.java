@@ -70,6 +70,6 @@ public final class Contacts {
     }
 
     private void afterStep(Runnable task) {
-        var unused = loop.schedule(task, STEP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(task, STEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

@@ -153,9 +153,9 @@ public final class Dialer {
         List<InetSocketAddress> found = answer;
         if (found != null) {
             answer = null;
-            if (!known.contains(found.get(0))) {
+            if (!known.contains(found.getFirst())) {
                 // The name has changed, and an attempt at the former address may take long.
-                lastGood = found.get(0);
+                lastGood = found.getFirst();
             }
             known = found;
             tryKnown();
@@ -262,7 +262,7 @@ public final class Dialer {
             } else {
                 answer = found;
             }
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             failed("unknown host " + address.getHostString());
         } catch (Throwable t) {
             failed(ForeignText.reason(t));
@@ -272,7 +272,7 @@ public final class Dialer {
         try {
             // Connect now instead of at the next periodic check.
             loop.execute(this::check);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             // The transport is closing.
         }
     }
@@ -289,7 +289,7 @@ public final class Dialer {
         connecting.addListener(done -> {
             if (done.isSuccess()) {
                 link.onAttempt(null);
-                connecting.channel().closeFuture().addListener(closed -> onClosed());
+                connecting.channel().closeFuture().addListener(_ -> onClosed());
             } else {
                 failed(ForeignText.reason(done.cause()));
             }

@@ -165,7 +165,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         String refusal = "another process with the id " + hello.getFrom() + " is connected from " + other.address()
                 + " and answers; stop one of them";
         Promise<Boolean> isAlive = ctx.executor().newPromise();
-        isAlive.addListener(done -> {
+        isAlive.addListener(_ -> {
             if (isOver) {
                 return;
             }

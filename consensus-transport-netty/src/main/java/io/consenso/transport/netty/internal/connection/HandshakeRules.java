@@ -143,7 +143,7 @@ public final class HandshakeRules {
     private static Optional<PeerId> peer(Hello hello) {
         try {
             return Optional.of(new PeerId(hello.getFrom()));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

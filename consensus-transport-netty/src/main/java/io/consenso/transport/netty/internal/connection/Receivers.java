@@ -111,7 +111,7 @@ public final class Receivers {
     }
 
     void refused(PeerId peer, String reason, boolean isLasting) {
-        tell(group -> true, receiver -> receiver.onRefusal(peer, reason, isLasting));
+        tell(_ -> true, receiver -> receiver.onRefusal(peer, reason, isLasting));
     }
 
     void connected(PeerId peer, Predicate<String> groups) {

@@ -63,7 +63,7 @@ public final class Route {
                 Objects.requireNonNull(dialers.remove(text)).stop();
             }
         }
-        wanted.forEach((text, each) -> dialers.computeIfAbsent(text, added -> start(each)));
+        wanted.forEach((text, each) -> dialers.computeIfAbsent(text, _ -> start(each)));
     }
 
     private Dialer start(InetSocketAddress at) {

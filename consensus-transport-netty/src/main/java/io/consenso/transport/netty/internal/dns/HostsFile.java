@@ -30,7 +30,7 @@ record HostsFile(Path file) implements SystemResolver.Source {
     @Override
     public List<InetAddress> lookUp(String name) {
         return lines(file, words -> words.stream().skip(1).anyMatch(name::equalsIgnoreCase)).stream()
-                .flatMap(words -> address(name, words.get(0)).stream())
+                .flatMap(words -> address(name, words.getFirst()).stream())
                 .distinct()
                 .toList();
     }
@@ -43,7 +43,7 @@ record HostsFile(Path file) implements SystemResolver.Source {
                     .map(line -> List.of(SPACE.split(line, -1)))
                     .filter(isWanted)
                     .toList();
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return List.of();
         }
     }
@@ -56,7 +56,7 @@ record HostsFile(Path file) implements SystemResolver.Source {
         byte[] bytes = text.contains("%") ? null : NetUtil.createByteArrayFromIpAddressString(text);
         try {
             return bytes == null ? Optional.empty() : Optional.of(InetAddress.getByAddress(name, bytes));
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return Optional.empty();
         }
     }

@@ -49,7 +49,7 @@ public record NameServers(Path file, int port) implements SystemResolver.Source 
             } finally {
                 dns.close();
             }
-        } catch (NamingException e) {
+        } catch (NamingException _) {
             // A later search domain could have the name for another host, so a failure ends the search.
             return List.of();
         }
@@ -81,13 +81,13 @@ public record NameServers(Path file, int port) implements SystemResolver.Source 
         List<String> domains = List.of();
         int ndots = 1;
         for (List<String> words : settings) {
-            if (words.get(0).equals("search") || words.get(0).equals("domain")) {
+            if (words.getFirst().equals("search") || words.getFirst().equals("domain")) {
                 domains = words.subList(1, words.size());
-            } else if (words.get(0).equals("options")) {
+            } else if (words.getFirst().equals("options")) {
                 ndots = words.stream()
                         .filter(NDOTS.asMatchPredicate())
                         .map(option -> Integer.parseInt(option.substring(NDOTS_PREFIX.length())))
-                        .reduce(ndots, (earlier, later) -> later);
+                        .reduce(ndots, (_, later) -> later);
             }
         }
         List<String> names = new ArrayList<>();
@@ -116,7 +116,7 @@ public record NameServers(Path file, int port) implements SystemResolver.Source 
                 // One query for both types would have the type ANY, which many servers refuse.
                 found.addAll(ask(dns, name, fullNames.get(i), "A"));
                 found.addAll(ask(dns, name, fullNames.get(i), "AAAA"));
-            } catch (NameNotFoundException | InvalidNameException e) {
+            } catch (NameNotFoundException | InvalidNameException _) {
                 // The next domain may have the name.
             } catch (NamingException e) {
                 // Some servers fail only for IPv6.

@@ -61,7 +61,7 @@ public final class SystemResolver implements Resolver {
         String only = System.getProperty("jdk.net.hosts.file");
         return new SystemResolver(
                 new HostsFile(Path.of(only == null ? "/etc/hosts" : only)),
-                only == null ? SystemResolver::askNameServers : name -> List.of(),
+                only == null ? SystemResolver::askNameServers : _ -> List.of(),
                 SystemResolver::askJdk,
                 System::nanoTime);
     }
@@ -69,7 +69,7 @@ public final class SystemResolver implements Resolver {
     private static List<InetAddress> askNameServers(String name) {
         try {
             return NameServers.ofSystem().lookUp(name);
-        } catch (LinkageError e) {
+        } catch (LinkageError _) {
             // The runtime lacks the module java.naming.
             return List.of();
         }
@@ -78,7 +78,7 @@ public final class SystemResolver implements Resolver {
     private static List<InetAddress> askJdk(String name) {
         try {
             return List.of(InetAddress.getAllByName(name));
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return List.of();
         }
     }

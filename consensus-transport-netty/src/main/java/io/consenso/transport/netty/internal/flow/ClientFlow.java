@@ -45,7 +45,7 @@ public final class ClientFlow {
         try {
             return ChannelOption.exists(UNSENT_OPTION)
                     && channel.config().setOption(ChannelOption.<Long>valueOf(UNSENT_OPTION), UNSENT_BYTES_MAX);
-        } catch (ChannelException e) {
+        } catch (ChannelException _) {
             return false;
         }
     }

@@ -136,7 +136,7 @@ public final class ClientGate implements FrameReader.Gate {
     private void resumeLater(Pause reason) {
         try {
             channel.eventLoop().execute(() -> resume(reason));
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             // The transport is closing, or the process is out of memory.
             channel.close();
         }

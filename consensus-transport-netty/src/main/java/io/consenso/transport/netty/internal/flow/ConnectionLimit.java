@@ -137,7 +137,7 @@ public final class ConnectionLimit {
     }
 
     private void watch(Channel channel) {
-        channel.closeFuture().addListener(closed -> remove(channel));
+        channel.closeFuture().addListener(_ -> remove(channel));
     }
 
     private synchronized void remove(Channel channel) {

@@ -15,7 +15,7 @@ public final class Memory {
 
     /** @param budget applies until a node sets its own */
     public Memory(MemoryBudget budget) {
-        this(budget, ofNode -> {});
+        this(budget, _ -> {});
     }
 
     /** @param whenSet gets the budget of the node */

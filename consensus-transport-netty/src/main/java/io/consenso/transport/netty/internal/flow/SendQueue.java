@@ -138,11 +138,11 @@ public final class SendQueue {
         } else if (!isWakeUpDue.get() && isWakeUpDue.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(draining);
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 // The transport is closing.
                 isClosed = true;
                 discard();
-            } catch (Throwable t) {
+            } catch (Throwable _) {
                 // Usually the process is out of memory. The frame stays in the queue until the next frame or heartbeat
                 // schedules drain().
                 isWakeUpDue.set(false);
@@ -165,7 +165,7 @@ public final class SendQueue {
     private void awaitTurn(FairScheduler.Share ofClients) {
         try {
             ofClients.await(draining);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             isWakeUpDue.set(false);
         }
     }
@@ -197,7 +197,7 @@ public final class SendQueue {
             } else if (isEnding && current == null && waiting.isEmpty()) {
                 channel.close();
             }
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // The frames stay, and the next heartbeat tries again.
         }
     }

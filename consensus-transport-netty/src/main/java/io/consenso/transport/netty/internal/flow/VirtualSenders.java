@@ -44,7 +44,7 @@ public final class VirtualSenders {
         bytes.addAndGet(cost);
         try {
             lane.defer(task);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             bytes.addAndGet(-cost);
             return false;
         }

@@ -60,7 +60,7 @@ final class BusyPolling implements SelectStrategy {
     public int calculateStrategy(IntSupplier readySockets, boolean hasTasks) throws Exception {
         try {
             return poll(readySockets, hasTasks);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // An error would end the event loop. The next pass tries again.
             return 0;
         }

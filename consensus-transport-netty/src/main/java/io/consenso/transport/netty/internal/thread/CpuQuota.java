@@ -45,7 +45,7 @@ public record CpuQuota(Path root) {
             Path top = root.resolve(mount.group(2)).normalize();
             Path below = Path.of(mount.group(1)).relativize(Path.of(fields[2]));
             return hasQuota(top.resolve(below).normalize(), top, isVersion2 ? "cpu.max" : "cpu.cfs_quota_us");
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }
@@ -66,7 +66,7 @@ public record CpuQuota(Path root) {
     private static List<String> lines(Path file) {
         try {
             return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

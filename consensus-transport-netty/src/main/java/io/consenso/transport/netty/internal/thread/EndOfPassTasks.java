@@ -30,7 +30,7 @@ final class EndOfPassTasks {
         try {
             tasks = Arrays.copyOf(tasks, 2 * size);
             return true;
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             return false;
         }
     }
@@ -44,7 +44,7 @@ final class EndOfPassTasks {
                 if (task != null) {
                     task.run();
                 }
-            } catch (Throwable t) {
+            } catch (Throwable _) {
                 // Lanes handle the exceptions of their tasks.
             }
         }

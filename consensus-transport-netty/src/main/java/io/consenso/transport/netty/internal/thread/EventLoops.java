@@ -39,7 +39,7 @@ public record EventLoops(
         // Static fields of Netty hold exceptions, whose stacks would keep the classes of the first caller in memory.
         return Surroundings.library().createApart(() -> {
             NettyJfrEvents.turnOffIfUnloadable();
-            var unused = ImmediateEventExecutor.INSTANCE;
+            var _ = ImmediateEventExecutor.INSTANCE;
             return startBest(threads, polling, factory);
         });
     }
@@ -52,7 +52,7 @@ public record EventLoops(
             if (WithEpoll.isAvailable()) {
                 return WithEpoll.start(threads, polling, factory);
             }
-        } catch (LinkageError e) {
+        } catch (LinkageError _) {
             // The epoll classes are missing.
         }
         return startNio(threads, polling, factory);
@@ -82,7 +82,7 @@ public record EventLoops(
         Runnable safeTask = () -> {
             try {
                 task.run();
-            } catch (Throwable t) {
+            } catch (Throwable _) {
                 // Usually the process is out of memory, so logging could fail too. The next run tries again.
             }
         };

@@ -40,7 +40,7 @@ final class HeapSockets {
     @SuppressWarnings("FutureReturnValueIgnored") // addListener returns its receiver
     private HeapSockets(EventLoopGroup group, List<ByteBuffer> memory) {
         group.forEach(loop -> buffers.put(loop, memory.get(buffers.size())));
-        group.terminationFuture().addListener(ended -> UNUSED.addAll(memory));
+        group.terminationFuture().addListener(_ -> UNUSED.addAll(memory));
     }
 
     /** Reserves the direct memory, and then starts a group of this many NIO event loops. */

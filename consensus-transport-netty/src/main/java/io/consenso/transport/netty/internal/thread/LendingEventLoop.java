@@ -108,7 +108,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
                 thread.lendWith(this, this::lend);
                 threads.execute(this::runSecond);
             }
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             // The process is out of memory or threads. Without a second thread, the first one is never lent.
         }
         try {
@@ -159,7 +159,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
         }
         try {
             task.run();
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             // Lanes handle the exceptions of their tasks.
         }
         LoopThread.reset();
@@ -209,7 +209,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     private void beginPass() {
         try {
             execute(LendingEventLoop::doNothing);
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             // The event loop is closing, or the process is out of memory.
         }
     }
@@ -221,7 +221,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
                 try {
                     runIo();
                     runAllTasks(BLOCKED_NANOS);
-                } catch (Throwable t) {
+                } catch (Throwable _) {
                     // Like the first thread, it continues after an error.
                 }
             }
@@ -258,7 +258,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
                 threads.execute(lent.element());
                 lent.remove();
             }
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             // The process is out of memory or threads. The tasks run when the first thread is free.
         }
     }
@@ -274,7 +274,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     private void await(long millis) {
         try {
             lock.wait(millis);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // These threads ignore interrupts.
         }
     }

@@ -48,7 +48,7 @@ public final class LoopThread extends FastThreadLocalThread implements LendingTh
             if (Thread.currentThread() instanceof LoopThread thread) {
                 thread.surroundings.reset();
             }
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             // An error would end the event loop. The next pass tries again.
         }
     }

@@ -42,7 +42,7 @@ public final class NettyJfrEvents {
         System.setProperty(ENABLED, "false");
         try {
             // Initializing any allocator makes Netty read the property.
-            var unused = UnpooledByteBufAllocator.DEFAULT;
+            var _ = UnpooledByteBufAllocator.DEFAULT;
         } finally {
             System.clearProperty(ENABLED);
         }

@@ -52,7 +52,7 @@ public final class Administrators {
         }
         Right right = new Right(peer, isMember, channel, credentials, isDialed);
         rights.put(peer, right);
-        channel.closeFuture().addListener(closed -> rights.remove(peer, right));
+        channel.closeFuture().addListener(_ -> rights.remove(peer, right));
     }
 
     public boolean contains(PeerId peer) {

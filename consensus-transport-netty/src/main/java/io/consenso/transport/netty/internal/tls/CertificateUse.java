@@ -38,14 +38,14 @@ enum CertificateUse {
     private Optional<String> fault(List<X509Certificate> chain, TlsContext context, boolean isClient) {
         boolean isAllowed = true;
         try {
-            List<String> usages = chain.get(0).getExtendedKeyUsage();
+            List<String> usages = chain.getFirst().getExtendedKeyUsage();
             isAllowed = usages == null || usages.contains(oid) || usages.contains(ANY_USAGE);
             if (!isClient) {
                 context.check(chain, this == ACCEPTING);
                 return Optional.empty();
             }
             // Clients may have an authority of their own, which only the members need to trust.
-            chain.get(0).checkValidity();
+            chain.getFirst().checkValidity();
         } catch (CertificateException | RuntimeException e) {
             if (isAllowed) {
                 return Optional.of(Tls.describe(e) + "; add its authority to the trusted ones (ca.crt) everywhere,"

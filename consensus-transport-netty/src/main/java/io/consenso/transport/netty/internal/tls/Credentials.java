@@ -26,7 +26,7 @@ record Credentials(List<X509Certificate> chain, List<String> uris) {
     static Credentials of(List<X509Certificate> chain) throws CertificateException {
         return new Credentials(
                 chain,
-                Stream.ofNullable(chain.get(0).getSubjectAlternativeNames())
+                Stream.ofNullable(chain.getFirst().getSubjectAlternativeNames())
                         .flatMap(Collection::stream)
                         .filter(name -> URI_NAME.equals(name.get(0)))
                         .map(name -> String.valueOf(name.get(1)))

@@ -66,7 +66,7 @@ final class HandshakeThreads {
         boolean isInterrupted = Thread.interrupted();
         try {
             pool.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             isInterrupted = true;
         }
         if (isInterrupted) {
@@ -128,7 +128,7 @@ final class HandshakeThreads {
             hasBegun = true;
             try {
                 pool.execute(new Step(isOfMember ? Long.MIN_VALUE + number : number, channel, task));
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 abortLater("the transport is closed");
             }
         }

@@ -57,7 +57,7 @@ final class KeyMaterial {
             material.parse(password);
         } catch (GeneralSecurityException | RuntimeException e) {
             throw file.unusable("it is damaged: " + ForeignText.reason(e), e);
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             // The JDK follows nested values by recursion.
             throw file.unusable("it is damaged: its values are nested too deeply");
         }
@@ -197,6 +197,6 @@ final class KeyMaterial {
         if (keys.size() > 1 && isStore(file)) {
             throw file.unusable("the store contains " + keys.size() + " keys; it must contain one");
         }
-        return keys.get(0);
+        return keys.getFirst();
     }
 }

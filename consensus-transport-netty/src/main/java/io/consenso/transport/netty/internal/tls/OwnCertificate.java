@@ -70,7 +70,7 @@ record OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
         KeyFactory factory = KeyFactory.getInstance(of.getAlgorithm());
         try {
             return factory.generatePrivate(new PKCS8EncodedKeySpec(encoded));
-        } catch (InvalidKeySpecException notPkcs8) {
+        } catch (InvalidKeySpecException _) {
             byte[] version = {2, 1, 0};
             byte[] wrapped = der(0x30, version, firstValue(of.getEncoded()), der(0x04, encoded));
             return factory.generatePrivate(new PKCS8EncodedKeySpec(wrapped));
@@ -123,6 +123,6 @@ record OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
     /** Does not show the key. */
     @Override
     public String toString() {
-        return chain.get(0).getSubjectX500Principal().toString();
+        return chain.getFirst().getSubjectX500Principal().toString();
     }
 }

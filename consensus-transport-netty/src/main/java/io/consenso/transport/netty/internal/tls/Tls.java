@@ -134,7 +134,7 @@ public final class Tls {
                 isWorse ? "; the previous certificate stays in use until it expires or this process stops" : "";
         Optional<String> warning = faultOf(next).map(fault -> fault + consequence);
         warning.ifPresent(text -> log.warn(OWN_TOPIC, text));
-        problem = warning.filter(text -> isWorse);
+        problem = warning.filter(_ -> isWorse);
     }
 
     private Optional<String> faultOf(TlsContext checked) {
@@ -203,7 +203,7 @@ public final class Tls {
             return Credentials.of(Stream.of(session.getPeerCertificates())
                     .map(X509Certificate.class::cast)
                     .toList());
-        } catch (SSLPeerUnverifiedException | CertificateException e) {
+        } catch (SSLPeerUnverifiedException | CertificateException _) {
             return Credentials.NONE;
         }
     }

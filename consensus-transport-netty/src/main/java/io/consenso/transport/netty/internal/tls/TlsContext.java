@@ -79,7 +79,7 @@ record TlsContext(SSLContext ssl, X509TrustManager trust, Optional<OwnCertificat
      */
     void check(List<X509Certificate> chain, boolean isDialed) throws CertificateException {
         // The JDK skips this for a certificate that is among the trusted ones itself.
-        chain.get(0).checkValidity();
+        chain.getFirst().checkValidity();
         if (isDialed) {
             trust.checkServerTrusted(chain.toArray(X509Certificate[]::new), KEY_TYPE);
         } else {

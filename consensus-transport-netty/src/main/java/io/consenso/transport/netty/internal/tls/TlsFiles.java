@@ -99,7 +99,7 @@ public record TlsFiles(
         KeyMaterial key = files.key().equals(files.certificate()) ? certificates : parse(files.key(), options);
         OwnCertificate identity = OwnCertificate.of(certificates, key);
         try {
-            identity.chain().get(0).checkValidity();
+            identity.chain().getFirst().checkValidity();
             if (!options.isClient()
                     && !Credentials.of(identity.chain()).isMember(options.self().value())) {
                 throw new CertificateException("the certificate lacks the URI " + Credentials.MEMBER + options.self());

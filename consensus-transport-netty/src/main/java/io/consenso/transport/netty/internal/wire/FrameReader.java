@@ -39,7 +39,7 @@ public final class FrameReader extends ChannelInboundHandlerAdapter {
     private byte[] body = EMPTY;
     private int bodyFilled;
     private int bodyBytesMax = WireFormat.HANDSHAKE_BYTES_MAX;
-    private Gate gate = (announced, arrived) -> true;
+    private Gate gate = (_, _) -> true;
 
     /** The bytes that wait for the gate. They are on the heap and need no release. */
     private @Nullable ByteBuf unread;

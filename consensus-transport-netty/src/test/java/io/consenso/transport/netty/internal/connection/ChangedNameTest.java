@@ -35,7 +35,7 @@ class ChangedNameTest {
                     new AtomicReference<>((InetSocketAddress) hanging.getLocalSocketAddress());
             NettyOptions options = NettyOptions.builder(A, Map.of(A, ANY, B, NAME))
                     .handshakeTimeout(Duration.ofHours(1))
-                    .resolver(name -> List.of(target.get()))
+                    .resolver(_ -> List.of(target.get()))
                     .build();
             try (NettyTransport a = NettyTransport.bind(options);
                     Socket attempt = hanging.accept()) {

@@ -154,7 +154,7 @@ class HandshakeTest {
             }
         }
         Await.sure("one line", () -> log.warnings("a").size() == 1);
-        assertThat(log.warnings("a").get(0))
+        assertThat(log.warnings("a").getFirst())
                 .contains("connection to b", "b speaks the protocol versions 99 to 99, a speaks 1 to 1; upgrade a");
     }
 

@@ -24,7 +24,7 @@ class HeaderTableTest {
         for (int step = 0; step < 1000; step++) {
             int group = random.nextInt(groups);
             if (added[group] == null) {
-                added[group] = new Subscription(prefix + group, (from, frame) -> {});
+                added[group] = new Subscription(prefix + group, (_, _) -> {});
                 table.add(added[group]);
             } else if (random.nextInt(3) == 0) {
                 table.remove(added[group]);

@@ -70,7 +70,7 @@ class IdleTest {
                 FakePeer a = connectA()) {
             a.awaitClosed();
             Await.sure("one line", () -> log.warnings("b").size() == 1);
-            assertThat(log.warnings("b").get(0)).contains("no data received for 40 ms");
+            assertThat(log.warnings("b").getFirst()).contains("no data received for 40 ms");
         }
     }
 
@@ -140,7 +140,7 @@ class IdleTest {
         Bytes large = Bytes.wrap(new byte[2 << 20]);
         try (FakePeer client = FakePeer.client(b.localAddress(), security)) {
             Await.sure("connected", () -> !recorder.connects.isEmpty());
-            b.send("g", recorder.connects.get(0), Frame.of(large));
+            b.send("g", recorder.connects.getFirst(), Frame.of(large));
             Await.holds(Duration.ofMillis(1_200), recorder.disconnects::isEmpty);
             client.heartbeat();
             assertThat(client.nextFrame().payload()).isEqualTo(large);

@@ -81,7 +81,7 @@ class LinkTest {
     @Test
     void aNewerConnectionWaitsForTheFrameThatIsBeingDelivered() throws InterruptedException {
         Thread attaching = new Thread(() -> link.attach(connection(1)));
-        endpoint.receivers().subscribe("g", (from, frame) -> {
+        endpoint.receivers().subscribe("g", (_, _) -> {
             attaching.start();
             Await.sure("it waits", () -> attaching.getState() == Thread.State.BLOCKED);
             assertThat(link.connection()).isSameAs(older);

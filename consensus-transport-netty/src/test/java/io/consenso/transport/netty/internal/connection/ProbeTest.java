@@ -63,7 +63,7 @@ class ProbeTest {
 
     @Test
     void anUnknownNameIsNoAnswer() throws IOException {
-        try (NettyTransport a = bind(address -> {
+        try (NettyTransport a = bind(_ -> {
             throw new UnknownHostException();
         })) {
             assertThat(a.probe(Set.of(B), TIMEOUT)).isEmpty();
@@ -73,7 +73,7 @@ class ProbeTest {
     @Test
     void aLookupThatHangsProvesNothing() throws IOException {
         CompletableFuture<List<InetSocketAddress>> lookup = new CompletableFuture<>();
-        try (NettyTransport a = bind(address -> lookup.join())) {
+        try (NettyTransport a = bind(_ -> lookup.join())) {
             assertThatThrownBy(() -> a.probe(Set.of(B), Duration.ofMillis(10)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot try b.invalid:1");

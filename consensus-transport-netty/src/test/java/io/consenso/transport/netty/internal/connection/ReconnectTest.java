@@ -211,9 +211,9 @@ class ReconnectTest {
     void anUnansweredAttemptToConnectIsSoonRepeated() throws IOException {
         InetSocketAddress address = cluster.address(B);
         AtomicInteger attempts = new AtomicInteger();
-        try (ServerSocket silent = new ServerSocket(address.getPort(), 1, address.getAddress());
-                Socket first = new Socket(address.getAddress(), address.getPort());
-                Socket second = new Socket(address.getAddress(), address.getPort())) {
+        try (ServerSocket _ = new ServerSocket(address.getPort(), 1, address.getAddress());
+                Socket _ = new Socket(address.getAddress(), address.getPort());
+                Socket _ = new Socket(address.getAddress(), address.getPort())) {
             NettyOptions options = quick(
                             NettyOptions.builder(A, cluster.addresses).build())
                     .toBuilder()
@@ -259,7 +259,7 @@ class ReconnectTest {
     void eachAddressOfANameIsTried() throws IOException {
         InetSocketAddress deadEnd = new Cluster(List.of(B)).address(B);
         List<InetSocketAddress> found = List.of(deadEnd, cluster.address(B));
-        cluster.transports.put(A, bind(quick(optionsWithNameOfB()), name -> found));
+        cluster.transports.put(A, bind(quick(optionsWithNameOfB()), _ -> found));
         cluster.startAlone(B, ReconnectTest::quick);
         cluster.awaitConnected();
     }
@@ -274,7 +274,7 @@ class ReconnectTest {
         NettyTransport a = NettyTransport.bind(quick(optionsWithNameOfB()).toBuilder()
                 .handshakeTimeout(Duration.ofHours(1))
                 .reconnect(Duration.ofMillis(50), Duration.ofHours(1))
-                .resolver(name -> found.get())
+                .resolver(_ -> found.get())
                 .build());
         cluster.transports.put(A, a);
         cluster.awaitConnected();
@@ -282,7 +282,7 @@ class ReconnectTest {
             NettyTransport movedB = moved.startAlone(B, ReconnectTest::quick);
             found.set(List.of(moved.address(B), former));
             b.close();
-            try (ServerSocket silent = new ServerSocket(former.getPort(), 5, former.getAddress())) {
+            try (ServerSocket _ = new ServerSocket(former.getPort(), 5, former.getAddress())) {
                 Await.sure("connected", () -> movedB.isConnected(A));
             }
         }
@@ -296,7 +296,7 @@ class ReconnectTest {
             cluster.start(
                     A,
                     options -> options.toBuilder()
-                            .resolver(name -> List.of(unresolved))
+                            .resolver(_ -> List.of(unresolved))
                             .build());
             Await.sure("the line", () -> log.infos("a").toString().contains("must return resolved addresses"));
         }
@@ -304,7 +304,7 @@ class ReconnectTest {
 
     @Test
     void theLastGoodAddressIsUsedWhileTheNameServerHangs() throws IOException {
-        reconnectsWithoutNameServer(name -> {
+        reconnectsWithoutNameServer(_ -> {
             Await.sure("the end of the test", () -> Thread.currentThread().isInterrupted());
             throw new UnknownHostException("thrown by the test");
         });
@@ -312,7 +312,7 @@ class ReconnectTest {
 
     @Test
     void theLastGoodAddressIsUsedWhileTheNameIsUnknown() throws IOException {
-        reconnectsWithoutNameServer(name -> {
+        reconnectsWithoutNameServer(_ -> {
             throw new UnknownHostException("thrown by the test");
         });
     }
@@ -321,7 +321,7 @@ class ReconnectTest {
     @Tag("slow")
     void aLookupThatNeverReturnsIsRepeated() throws IOException {
         AtomicInteger lookups = new AtomicInteger();
-        Resolver hangsTwice = name -> {
+        Resolver hangsTwice = _ -> {
             if (lookups.incrementAndGet() <= 2) {
                 Await.sure("the end of the test", () -> Thread.currentThread().isInterrupted());
             }

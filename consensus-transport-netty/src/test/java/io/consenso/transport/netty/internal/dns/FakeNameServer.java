@@ -74,7 +74,7 @@ public final class FakeNameServer implements AutoCloseable {
                 ByteBuffer answer = answer(ByteBuffer.wrap(query.getData()), truncatesUdp);
                 socket.send(new DatagramPacket(answer.array(), answer.position(), query.getSocketAddress()));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The server is closed.
         }
     }
@@ -90,7 +90,7 @@ public final class FakeNameServer implements AutoCloseable {
                     out.writeShort(answer.position());
                     out.write(answer.array(), answer.arrayOffset(), answer.position());
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The client has left, or the server is closed.
             }
         }

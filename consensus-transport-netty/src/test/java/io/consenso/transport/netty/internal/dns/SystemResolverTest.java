@@ -158,7 +158,7 @@ class SystemResolverTest {
                     .map(InetSocketAddress::getAddress)
                     .map(InetAddress::getHostAddress)
                     .toList();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return List.of();
         }
     }

@@ -168,7 +168,7 @@ class ClientFlowTest {
         assertThat(recorder.frames).isEmpty();
         others.close();
         Await.sure("it arrives", () -> recorder.frames.size() == 1);
-        assertThat(recorder.disconnects).doesNotContain(recorder.connects.get(0));
+        assertThat(recorder.disconnects).doesNotContain(recorder.connects.getFirst());
     }
 
     @Test
@@ -221,7 +221,7 @@ class ClientFlowTest {
     private static void sendByte(FakePeer slow) {
         try {
             slow.raw((byte) 0);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The member has closed the connection.
         }
     }
@@ -247,7 +247,7 @@ class ClientFlowTest {
     void aClientContinuesWhenItHasReadItsAnswers() throws IOException {
         start();
         FakePeer client = client();
-        member.send("g", recorder.connects.get(0), Frame.of(zeros(8 * MIB)));
+        member.send("g", recorder.connects.getFirst(), Frame.of(zeros(8 * MIB)));
         client.frame(GROUP, Bytes.ofUtf8("more"));
         assertThat(client.nextFrame().payload()).isEqualTo(zeros(8 * MIB));
         recorder.awaitFrame(Bytes.ofUtf8("more"));
@@ -259,10 +259,10 @@ class ClientFlowTest {
         FakePeer client = client();
         long count = 0;
         while (member.framesDropped() == 0) {
-            member.send("g", recorder.connects.get(0), Frame.of(Bytes.ofLong(count++), zeros(100 * KIB)));
+            member.send("g", recorder.connects.getFirst(), Frame.of(Bytes.ofLong(count++), zeros(100 * KIB)));
         }
         assertThat(budget.usedBytes()).isLessThan(budget.bytesMax(Use.CLIENT_OUTPUT));
-        member.send("g", recorder.connects.get(0), Frame.of(Bytes.ofUtf8("after the gap")));
+        member.send("g", recorder.connects.getFirst(), Frame.of(Bytes.ofUtf8("after the gap")));
         for (long i = 0; i < count - 1; i++) {
             assertThat(client.nextFrame().payload().slice(0, 8).toLong()).isEqualTo(i);
         }
@@ -294,7 +294,7 @@ class ClientFlowTest {
         ping.release();
         FakePeer client = client().raw(pings);
         requireServed(client, "end");
-        member.send("g", recorder.connects.get(0), Frame.of());
+        member.send("g", recorder.connects.getFirst(), Frame.of());
         int answers = 0;
         while (client.nextRecord().group().isEmpty()) {
             answers++;
@@ -337,8 +337,8 @@ class ClientFlowTest {
         AtomicBoolean isSent = new AtomicBoolean();
         AtomicInteger ofClients = new AtomicInteger();
         AtomicInteger before = new AtomicInteger(-1);
-        member.subscribe("g", (from, frame) -> before.set(ofClients.get()));
-        member.subscribe(GROUP + "2", (from, frame) -> {
+        member.subscribe("g", (_, _) -> before.set(ofClients.get()));
+        member.subscribe(GROUP + "2", (_, _) -> {
             ofClients.incrementAndGet();
             Await.sure("all is sent", isSent::get);
             if (before.get() < 0) {

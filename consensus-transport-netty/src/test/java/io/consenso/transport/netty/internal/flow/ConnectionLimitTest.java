@@ -96,7 +96,7 @@ class ConnectionLimitTest {
         Refusal refusal = refusalOfClient("default");
         assertThat(refusal.reason()).contains("b accepts no further client", "connectionsMax of 24");
         assertThat(refusal.isLasting()).isFalse();
-        open.get(0).close();
+        open.getFirst().close();
         NettyTransport refused = (NettyTransport) open.get(CLIENTS_MAX);
         Await.sure("it connects", () -> refused.peers().stream().anyMatch(refused::isConnected));
     }

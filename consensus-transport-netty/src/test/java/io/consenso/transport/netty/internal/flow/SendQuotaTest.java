@@ -18,7 +18,7 @@ class SendQuotaTest {
         for (int peer = 0; peer < 2; peer++) {
             SendQuota slow = new SendQuota(memory, isForClient);
             for (int frame = 0; frame < 3; frame++) {
-                var unused = slow.tryAcquire(4 * MIB);
+                var _ = slow.tryAcquire(4 * MIB);
             }
         }
         return new SendQuota(memory, isForClient);

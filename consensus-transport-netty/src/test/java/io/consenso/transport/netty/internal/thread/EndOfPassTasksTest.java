@@ -63,7 +63,7 @@ class EndOfPassTasksTest {
     }
 
     private void requireTasksAfterFrames() throws IOException {
-        b.subscribe("g", (from, frame) -> {
+        b.subscribe("g", (_, _) -> {
             events.add("frame");
             thread().afterPass(() -> {
                 b.send("g", A, Frame.of());
@@ -98,7 +98,7 @@ class EndOfPassTasksTest {
     private void lend(Runnable task) {
         AtomicBoolean isLent = new AtomicBoolean();
         AtomicBoolean hasBegun = new AtomicBoolean();
-        b.subscribe("lend", (from, frame) -> {
+        b.subscribe("lend", (_, _) -> {
             if (!isLent.get()) {
                 isLent.set(thread().lend(() -> {
                     hasBegun.set(true);

@@ -59,7 +59,7 @@ class LendingEventLoopTest {
     @Test
     void aTaskRunsOnTheThreadThatReceivedTheFrame() {
         AtomicInteger borrowed = new AtomicInteger();
-        cluster.get(B).subscribe("g", (from, frame) -> {
+        cluster.get(B).subscribe("g", (_, _) -> {
             Thread receiver = Thread.currentThread();
             lane.execute(() -> {
                 borrowed.addAndGet(Thread.currentThread() == receiver ? 1 : 0);
@@ -75,7 +75,7 @@ class LendingEventLoopTest {
 
     @Test
     void aTaskThatBlocksStopsNeitherFramesNorOtherLanes() {
-        cluster.get(B).subscribe("blocks", (from, frame) -> {
+        cluster.get(B).subscribe("blocks", (_, _) -> {
             lane.execute(() -> {
                 ranOn.add(Thread.currentThread());
                 awaitRelease();
@@ -105,7 +105,7 @@ class LendingEventLoopTest {
         ClassLoader left = new ClassLoader() {};
         AtomicInteger borrowed = new AtomicInteger();
         AtomicInteger spoiled = new AtomicInteger();
-        cluster.get(B).subscribe("g", (from, frame) -> {
+        cluster.get(B).subscribe("g", (_, _) -> {
             Thread receiver = Thread.currentThread();
             spoiled.addAndGet(receiver.isInterrupted() || left.equals(receiver.getContextClassLoader()) ? 1 : 0);
             lane.execute(() -> {
@@ -129,7 +129,7 @@ class LendingEventLoopTest {
         cluster.get(B)
                 .subscribe(
                         "g",
-                        (from, frame) -> lane.execute(() -> {
+                        (_, _) -> lane.execute(() -> {
                             cluster.get(B).close();
                             closed.countDown();
                         }));
@@ -175,7 +175,7 @@ class LendingEventLoopTest {
     private void awaitRelease() {
         try {
             release.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -84,7 +84,7 @@ class TlsFilesProperties {
 
     private static void assertContextOrClearError(int replaced, byte[] content) {
         TlsFile[] files = new TlsFile[NAMES.size()];
-        Arrays.setAll(files, i -> new TlsFile(NAMES.get(i), Bytes.wrap(i == replaced ? content : SAMPLES.get(0))));
+        Arrays.setAll(files, i -> new TlsFile(NAMES.get(i), Bytes.wrap(i == replaced ? content : SAMPLES.getFirst())));
         try {
             new TlsFiles(files[0], Optional.of(new TlsFiles.Own(files[1], files[2])), Map.of(), false)
                     .toContext(OPTIONS);

@@ -303,7 +303,7 @@ class TlsTest {
         Recorder ofMembers = new Recorder();
         List<Boolean> rights = new CopyOnWriteArrayList<>();
         member.subscribe("g", ofMembers);
-        member.subscribe(REQUESTS, (from, frame) -> rights.add(member.mayAdminister(from)));
+        member.subscribe(REQUESTS, (from, _) -> rights.add(member.mayAdminister(from)));
         TlsOptions own = issue("client", kind);
         PeerId first = PeerId.of("address.1");
 
@@ -338,7 +338,7 @@ class TlsTest {
             Await.sure("refused", () -> !refusals.isEmpty());
         }
 
-        assertThat(refusals.get(0)).contains("unable to find valid certification path");
+        assertThat(refusals.getFirst()).contains("unable to find valid certification path");
         assertThat(Tls.isRefusal(new SSLException("Received close_notify during handshake")))
                 .isFalse();
     }

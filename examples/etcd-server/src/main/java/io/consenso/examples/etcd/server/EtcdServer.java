@@ -103,7 +103,7 @@ public final class EtcdServer implements AutoCloseable {
             for (Server server : servers) {
                 server.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         services.timeOutCalls();

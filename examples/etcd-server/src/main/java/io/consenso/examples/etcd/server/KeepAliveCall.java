@@ -30,7 +30,7 @@ final class KeepAliveCall extends Call<LeaseKeepAliveRequest, LeaseKeepAliveResp
 
     @Override
     public void onMessage(LeaseKeepAliveRequest request) {
-        answered = answered.thenAcceptBoth(etcd.answer(request, bytes -> {}), (earlier, response) -> {
+        answered = answered.thenAcceptBoth(etcd.answer(request, _ -> {}), (_, response) -> {
                     respond(cluster.completeHeaderOf((LeaseKeepAliveResponse) response));
                     unreplaced.incrementAndGet();
                     onReady();

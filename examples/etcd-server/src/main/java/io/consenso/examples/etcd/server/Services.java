@@ -77,12 +77,12 @@ final class Services {
         read(
                 LEASE_LEASES,
                 false,
-                (request, reads) -> reads.leases()
+                (_, reads) -> reads.leases()
                         .setHeader(cluster.complete(reads.header()).toByteString())
                         .build());
 
-        read(ClusterGrpc.getMemberListMethod(), true, (request, reads) -> cluster.members(reads));
-        read(MaintenanceGrpc.getStatusMethod(), true, (request, reads) -> cluster.status(reads));
+        read(ClusterGrpc.getMemberListMethod(), true, (_, reads) -> cluster.members(reads));
+        read(MaintenanceGrpc.getStatusMethod(), true, (_, reads) -> cluster.status(reads));
         read(MaintenanceGrpc.getAlarmMethod(), true, Services::alarms);
     }
 

@@ -29,7 +29,7 @@ final class Chores {
     }
 
     private static void continueDeletion(Revision command) {
-        Deletion first = command.deletions.get(0);
+        Deletion first = command.deletions.getFirst();
         Stream<Row> rows = first.getLease() == 0
                 ? command.newest(new KeyRange(first.getKey(), first.getRangeEnd()))
                 : command.newestOf(first.getLease(), first.getKey());
@@ -41,7 +41,7 @@ final class Chores {
             command.deletions.set(0, rest);
             command.writes.put(Layout.DELETIONS, Revision.placeOf(first), rest);
         } else {
-            command.deletions.remove(0);
+            command.deletions.removeFirst();
             command.writes.delete(Layout.DELETIONS, Revision.placeOf(first));
         }
     }

@@ -148,7 +148,7 @@ public class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Bytes>
      */
     @Override
     protected void historyBegan(long timeMillis, Tables tables) {
-        Head head = new Keyspace(tables, bytes -> {}).head;
+        Head head = new Keyspace(tables, _ -> {}).head;
         long revision = Math.max(head.getRevision() + 1, TimeUnit.MILLISECONDS.toMicros(timeMillis));
         tables.put(
                 Layout.HEAD,

@@ -24,7 +24,7 @@ public final class History {
 
     /** Reads this view. */
     public History(TableReader view) {
-        keys = new Keyspace(view, bytes -> {});
+        keys = new Keyspace(view, _ -> {});
     }
 
     /** Returns the newest revision. */

@@ -37,6 +37,6 @@ public final class NewerFields {
 
     private static long number(Message message, int field) {
         List<Long> values = message.getUnknownFields().getField(field).getVarintList();
-        return values.isEmpty() ? 0 : values.get(values.size() - 1);
+        return values.isEmpty() ? 0 : values.getLast();
     }
 }

@@ -72,7 +72,7 @@ public final class Reads {
         Comparator<Lease> byEnd = Comparator.comparingLong(Lease::getEndsMillis).thenComparingLong(Lease::getLogIndex);
         keys.tables
                 .scan(Layout.LEASES.all())
-                .peek(row -> keys.hold(0))
+                .peek(_ -> keys.hold(0))
                 .sorted(Map.Entry.comparingByValue(byEnd))
                 .forEach(row -> response.addLeases(LeaseList.Item.newBuilder().setId(row.getKey())));
         return response;

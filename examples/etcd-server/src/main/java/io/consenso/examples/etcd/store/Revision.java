@@ -81,7 +81,7 @@ final class Revision extends Keyspace {
         ByteString value = request.getIgnoreValue() ? value(old.orElseThrow()) : request.getValue();
         write(new Row(request.getKey(), version.build()), value, previous.orElse(null));
         PutResponse.Builder response = PutResponse.newBuilder().setHeader(header());
-        old.filter(row -> request.getPrevKv()).map(this::load).ifPresent(response::setPrevKv);
+        old.filter(_ -> request.getPrevKv()).map(this::load).ifPresent(response::setPrevKv);
         return response.build();
     }
 
@@ -91,13 +91,13 @@ final class Revision extends Keyspace {
         long deleted = delete(
                 rows,
                 Deletion.newBuilder().setKey(request.getKey()).setRangeEnd(request.getRangeEnd()),
-                request.getPrevKv() ? row -> response.addPrevKvs(load(row)) : row -> {});
+                request.getPrevKv() ? row -> response.addPrevKvs(load(row)) : _ -> {});
         return response.setHeader(header()).setDeleted(deleted).build();
     }
 
     void deleteKeysOf(long lease) {
         Deletion.Builder rest = Deletion.newBuilder().setRangeEnd(KeyRange.OPEN).setLease(lease);
-        delete(attachedTo(lease).limit(ROWS_MAX + 1), rest, row -> {});
+        delete(attachedTo(lease).limit(ROWS_MAX + 1), rest, _ -> {});
     }
 
     private long delete(Stream<Row> rows, Deletion.Builder rest, Consumer<Row> each) {
@@ -146,7 +146,7 @@ final class Revision extends Keyspace {
     /** Marks the newest version of a key as deleted if a deletion hides it. Returns the version that is newest then. */
     Row settle(Row newest) {
         return deletionOf(newest)
-                .filter(deletion -> newest.version().getNumber() > 0)
+                .filter(_ -> newest.version().getNumber() > 0)
                 .map(deletion -> markDeleted(newest, deletion))
                 .orElse(newest);
     }

@@ -74,11 +74,10 @@ final class Round {
             History.Entry entry = scan.next();
             if (bytes >= BATCH_BYTES) {
                 long revision = entry.place().revision();
-                boolean continues =
-                        revision == entries.get(entries.size() - 1).place().revision();
+                boolean continues = revision == entries.getLast().place().revision();
                 return new Batch(entries, byKey, continues ? entry.place() : Place.startOf(revision));
             }
-            byKey.computeIfAbsent(entry.event().getKv().getKey(), key -> new ArrayList<>())
+            byKey.computeIfAbsent(entry.event().getKv().getKey(), _ -> new ArrayList<>())
                     .add(entries.size());
             entries.add(entry);
             bytes += entry.event().getSerializedSize() + ENTRY_BYTES;

@@ -74,7 +74,7 @@ final class Comparison implements AutoCloseable {
                 && compaction.getRevision() <= draw.revision) {
             compareWatchers();
         }
-        return sendAll(List.of(request)).get(0);
+        return sendAll(List.of(request)).getFirst();
     }
 
     /** Each server gets a request as soon as it has answered the one before, without waiting for the other server. */
@@ -254,7 +254,7 @@ final class Comparison implements AutoCloseable {
     /** Compares the watchers, and cancels most of them, and one that may not exist. */
     void cancelSomeWatchers() {
         compareWatchers();
-        List.copyOf(watchers.keySet()).stream().filter(id -> !draw.oneIn(3)).forEach(this::cancel);
+        List.copyOf(watchers.keySet()).stream().filter(_ -> !draw.oneIn(3)).forEach(this::cancel);
         cancel(draw.oneIn(2) ? 3 : -5);
     }
 

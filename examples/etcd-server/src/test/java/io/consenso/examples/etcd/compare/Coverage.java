@@ -161,10 +161,10 @@ final class Coverage {
         events += received.stream().filter(Event.class::isInstance).count();
         if (!received.isEmpty()) {
             visit(
-                    received.get(0) instanceof Event event
+                    received.getFirst() instanceof Event event
                             ? WatchResponse.newBuilder().addEvents(event).build()
-                            : received.get(0));
-            visit(received.get(received.size() - 1));
+                            : received.getFirst());
+            visit(received.getLast());
         }
     }
 

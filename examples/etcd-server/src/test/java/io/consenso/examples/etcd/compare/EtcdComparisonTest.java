@@ -33,7 +33,7 @@ class EtcdComparisonTest {
 
     @Test
     void aShortRunGetsTheAnswersOfEtcd(@TempDir Path directory) throws Exception {
-        compare(directory, "raft", Members.SHORT_LIVED, SEED, (both, traffic) -> traffic.run(0, 200));
+        compare(directory, "raft", Members.SHORT_LIVED, SEED, (_, traffic) -> traffic.run(0, 200));
     }
 
     @Tag("long")

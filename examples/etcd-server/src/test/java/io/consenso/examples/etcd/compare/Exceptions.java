@@ -165,7 +165,7 @@ final class Exceptions {
                 || request.getSortTarget() == RangeRequest.SortTarget.KEY) {
             return ours;
         }
-        int whole = etcd.getMore() ? sorted.indexOf(sorted.get(sorted.size() - 1)) : sorted.size();
+        int whole = etcd.getMore() ? sorted.indexOf(sorted.getLast()) : sorted.size();
         if (!new HashSet<>(ours.getKvsList().subList(0, whole))
                 .equals(new HashSet<>(etcd.getKvsList().subList(0, whole)))) {
             return ours;

@@ -116,9 +116,9 @@ final class WatchInbox implements StreamObserver<WatchResponse> {
     public synchronized void onNext(WatchResponse response) {
         long id = response.getWatchId();
         if (response.getEventsCount() > 0) {
-            received.computeIfAbsent(id, any -> new ArrayList<>()).addAll(response.getEventsList());
+            received.computeIfAbsent(id, _ -> new ArrayList<>()).addAll(response.getEventsList());
         } else if (response.getCompactRevision() != 0) {
-            received.computeIfAbsent(id, any -> new ArrayList<>()).add(Connection.withoutIds(response));
+            received.computeIfAbsent(id, _ -> new ArrayList<>()).add(Connection.withoutIds(response));
         } else if (response.getCreated() || response.getCanceled() || id == -1) {
             // A new watcher can have the id of an old one.
             notifications.remove(id);

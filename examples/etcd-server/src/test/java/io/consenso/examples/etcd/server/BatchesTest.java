@@ -70,7 +70,7 @@ class BatchesTest {
 
     private IoHandler counting(IoHandler sockets) {
         return (IoHandler) Proxy.newProxyInstance(
-                BatchesTest.class.getClassLoader(), new Class<?>[] {IoHandler.class}, (proxy, method, arguments) -> {
+                BatchesTest.class.getClassLoader(), new Class<?>[] {IoHandler.class}, (_, method, arguments) -> {
                     if (method.getName().equals("run")) {
                         passes.incrementAndGet();
                     }

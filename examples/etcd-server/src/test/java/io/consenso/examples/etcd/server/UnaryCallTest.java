@@ -80,16 +80,16 @@ class UnaryCallTest {
     @Test
     void aReadEndsWhenItsClientIsGone() {
         List<LongConsumer> growing = new ArrayList<>();
-        Call<RangeRequest, RangeResponse> call = call(new Wire(), (request, bytes) -> {
+        Call<RangeRequest, RangeResponse> call = call(new Wire(), (_, bytes) -> {
             growing.add(bytes);
             return new CompletableFuture<>();
         });
         call.onMessage(REQUEST);
-        growing.get(0).accept(1_000);
+        growing.getFirst().accept(1_000);
 
         call.onCancel();
 
-        assertThatThrownBy(() -> growing.get(0).accept(-1_000)).isInstanceOf(ConsensusException.Rejected.class);
+        assertThatThrownBy(() -> growing.getFirst().accept(-1_000)).isInstanceOf(ConsensusException.Rejected.class);
         assertThat(left).hasValue(BUDGET);
     }
 
@@ -105,9 +105,9 @@ class UnaryCallTest {
 
     /** Reports so many rows of 1,000 bytes. */
     private static UnaryCall.Handler<RangeRequest> read(int rows) {
-        return (request, bytes) -> CompletableFuture.supplyAsync(
+        return (_, bytes) -> CompletableFuture.supplyAsync(
                 () -> {
-                    IntStream.range(0, rows).forEach(row -> bytes.accept(1_000));
+                    IntStream.range(0, rows).forEach(_ -> bytes.accept(1_000));
                     return RangeResponse.getDefaultInstance();
                 },
                 Runnable::run);
@@ -116,7 +116,7 @@ class UnaryCallTest {
     /** Reports nothing before its response is complete. */
     private static UnaryCall.Handler<RangeRequest> write(int size) {
         KeyValue.Builder key = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[size]));
-        return (request, bytes) -> CompletableFuture.completedFuture(
+        return (_, _) -> CompletableFuture.completedFuture(
                 RangeResponse.newBuilder().addKvs(key).build());
     }
 

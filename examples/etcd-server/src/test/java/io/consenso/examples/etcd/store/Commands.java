@@ -82,7 +82,7 @@ final class Commands {
                 .setKey(from)
                 .setRangeEnd(KeyRange.OPEN)
                 .setRevision(revision);
-        return new Reads(view, bytes -> {}).range(range.build()).getKvsList();
+        return new Reads(view, _ -> {}).range(range.build()).getKvsList();
     }
 
     static boolean hasUnfinishedDeletion(TableReader view) {

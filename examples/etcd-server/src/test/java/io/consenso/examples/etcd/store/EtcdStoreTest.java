@@ -96,10 +96,9 @@ class EtcdStoreTest {
                     .forEach(store::apply);
             store.apply(LeaseKeepAliveRequest.newBuilder().setID(2).build());
 
-            store.inspect(
-                    view -> assertThat(new Reads(view, bytes -> {}).leases().getLeasesList())
-                            .extracting(LeaseList.Item::getId)
-                            .containsExactly(3L, 4L, 1L, 2L));
+            store.inspect(view -> assertThat(new Reads(view, _ -> {}).leases().getLeasesList())
+                    .extracting(LeaseList.Item::getId)
+                    .containsExactly(3L, 4L, 1L, 2L));
         }
     }
 
@@ -152,7 +151,7 @@ class EtcdStoreTest {
 
     private static TableReader counting(TableReader view, AtomicInteger reads) {
         return (TableReader) Proxy.newProxyInstance(
-                TableReader.class.getClassLoader(), new Class<?>[] {TableReader.class}, (proxy, method, arguments) -> {
+                TableReader.class.getClassLoader(), new Class<?>[] {TableReader.class}, (_, method, arguments) -> {
                     reads.incrementAndGet();
                     return method.invoke(view, arguments);
                 });

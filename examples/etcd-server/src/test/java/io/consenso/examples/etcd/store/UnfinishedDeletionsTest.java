@@ -201,7 +201,7 @@ class UnfinishedDeletionsTest {
 
         private void compareKeys() {
             store.inspect(view -> {
-                Reads reads = new Reads(view, bytes -> {});
+                Reads reads = new Reads(view, _ -> {});
                 assertThat(reads.header().getRevision()).isEqualTo(model.revision);
                 for (long at : List.of(
                         model.compacted, random.nextLong(model.compacted, model.revision + 1), model.revision)) {
@@ -251,7 +251,7 @@ class UnfinishedDeletionsTest {
             try {
                 Requests.requireValid(request);
                 return request;
-            } catch (ConsensusException.Rejected duplicate) {
+            } catch (ConsensusException.Rejected _) {
                 return valid(operations);
             }
         }

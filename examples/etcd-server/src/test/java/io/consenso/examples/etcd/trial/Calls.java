@@ -122,7 +122,7 @@ public final class Calls {
     /** Returns the value of a field that the class of the message lacks, or 0. */
     static long field(Message message, int number) {
         List<Long> values = message.getUnknownFields().getField(number).getVarintList();
-        return values.isEmpty() ? 0 : values.get(0);
+        return values.isEmpty() ? 0 : values.getFirst();
     }
 
     private static RequestOp operation(Message request) {

@@ -174,7 +174,7 @@ final class Load {
                     txn(put(key(random), value()), range(MANY + 996, 0), range(MANY + 996, etcd.revision())),
                     compact(etcd.revision() + 1),
                     range(MANY + 995, 0)));
-            followers.removeIf(request -> random.nextInt(3) == 0);
+            followers.removeIf(_ -> random.nextInt(3) == 0);
             followers.add(0, deletion);
             followers.forEach(request -> send(member, request, () -> {}));
         });
@@ -192,7 +192,7 @@ final class Load {
             then.run();
             return;
         }
-        CompletableFuture<Void> unused = etcd.send(member(), requests.get(0))
+        CompletableFuture<Void> _ = etcd.send(member(), requests.getFirst())
                 .thenAccept(isAnswered -> later(
                         isAnswered ? 0 : 300,
                         () -> sendInOrder(requests.subList(isAnswered ? 1 : 0, requests.size()), then)));
@@ -203,7 +203,7 @@ final class Load {
     }
 
     private void send(PeerId member, Message request, Runnable then) {
-        CompletableFuture<Void> unused = etcd.send(member, request).thenRun(() -> later(0, then));
+        CompletableFuture<Void> _ = etcd.send(member, request).thenRun(() -> later(0, then));
     }
 
     private void later(int millis, Runnable action) {

@@ -255,7 +255,7 @@ final class Model {
         old.ifPresent(event::setPrevKv);
         add(event.build());
         PutResponse.Builder response = PutResponse.newBuilder();
-        old.filter(previous -> request.getPrevKv()).ifPresent(response::setPrevKv);
+        old.filter(_ -> request.getPrevKv()).ifPresent(response::setPrevKv);
         return response.build();
     }
 
@@ -268,9 +268,9 @@ final class Model {
     }
 
     private void add(Event event) {
-        versions.computeIfAbsent(event.getKv().getKey().toStringUtf8(), key -> new ArrayList<>())
+        versions.computeIfAbsent(event.getKv().getKey().toStringUtf8(), _ -> new ArrayList<>())
                 .add(event.getKv());
-        events.computeIfAbsent(revision + 1, next -> new ArrayList<>()).add(event);
+        events.computeIfAbsent(revision + 1, _ -> new ArrayList<>()).add(event);
     }
 
     private List<KeyValue> keys(ByteString key, ByteString end, long at) {

@@ -29,7 +29,7 @@ final class Server {
         this.node = node;
         this.replica = replica;
         incarnation = node.incarnations();
-        node.onDeath(death -> List.copyOf(connections).forEach(Connection::close));
+        node.onDeath(_ -> List.copyOf(connections).forEach(Connection::close));
         etcd = new Etcd(replica);
         watches = new Watches(replica, store);
     }
@@ -45,7 +45,7 @@ final class Server {
     /** Runs a task in the process, after its pause, unless it dies before. */
     void execute(Runnable task) {
         if (isAlive()) {
-            CompletableFuture<Boolean> unused = node.call(() -> {
+            CompletableFuture<Boolean> _ = node.call(() -> {
                 task.run();
                 return CompletableFuture.completedFuture(true);
             });

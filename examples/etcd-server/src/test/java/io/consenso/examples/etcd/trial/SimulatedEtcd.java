@@ -118,7 +118,7 @@ public final class SimulatedEtcd implements AutoCloseable {
                 .map(server -> {
                     Oracle.Operation operation = oracle.begin(request);
                     return cluster.node(peer)
-                            .call(() -> server.etcd.answer(operation.request, bytes -> {}))
+                            .call(() -> server.etcd.answer(operation.request, _ -> {}))
                             .handle((response, failure) -> {
                                 Model.Answer answer = failure == null ? Model.Answer.of(response) : error(failure);
                                 server.answered = Math.max(server.answered, answer.revision());

@@ -72,7 +72,7 @@ public final class Watch {
 
     /** Takes the events of one response, or of all its fragments. */
     void onEvents(List<Event> got, long header) {
-        long last = got.get(got.size() - 1).getKv().getModRevision();
+        long last = got.getLast().getKv().getModRevision();
         List<Event> expected = oracle.model.events(request, next, Math.max(last, header));
         for (int i = 0; i < Math.max(got.size(), expected.size()); i++) {
             Object one = i < got.size() ? got.get(i) : "the end of the response";
@@ -83,9 +83,9 @@ public final class Watch {
         }
         findings.require(header >= last, () -> this + " gets revision " + last + " under the header " + header);
         findings.count(Case.EVENT_DELIVERED);
-        findings.countIf(got.get(0).hasPrevKv(), Case.PREVIOUS_VALUE_DELIVERED);
+        findings.countIf(got.getFirst().hasPrevKv(), Case.PREVIOUS_VALUE_DELIVERED);
         findings.countIf(
-                got.get(0).getKv().getModRevision() == oracle.model.state().compacted(),
+                got.getFirst().getKv().getModRevision() == oracle.model.state().compacted(),
                 Case.EVENT_OF_THE_COMPACTED_REVISION);
         oracle.watched(last);
         events.addAll(got);

@@ -170,7 +170,7 @@ public final class WatchClient {
         findings.require(response.getSerializedSize() <= MESSAGE_BYTES_MAX, () -> "a response is too large for gRPC");
         findings.require(
                 fragments.isEmpty()
-                        || (id == fragments.get(0).getWatchId()
+                        || (id == fragments.getFirst().getWatchId()
                                 && (response.getEventsCount() > 0 || response.getCompactRevision() != 0)),
                 () -> "a response comes between fragments: " + response);
         if (response.getCreated()) {

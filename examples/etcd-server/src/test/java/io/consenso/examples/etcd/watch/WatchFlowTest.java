@@ -30,7 +30,7 @@ class WatchFlowTest extends WatchFixture {
         start(1);
         WatchClient client = client(leader, WINDOW);
         List<Watch> watches = IntStream.range(0, 2)
-                .mapToObj(i -> client.watch(watching("k/", 2).setPrevKv(true)))
+                .mapToObj(_ -> client.watch(watching("k/", 2).setPrevKv(true)))
                 .toList();
         idle();
         client.read(0);
@@ -53,7 +53,7 @@ class WatchFlowTest extends WatchFixture {
         WatchClient client = client(leader, WINDOW);
         client.read(0);
         List<Watch> watches = IntStream.range(0, 5)
-                .mapToObj(i -> client.watch(watching("k/", revision).setPrevKv(true)))
+                .mapToObj(_ -> client.watch(watching("k/", revision).setPrevKv(true)))
                 .toList();
         readOneByOneWithinTheBound(client, watches);
     }
@@ -126,7 +126,7 @@ class WatchFlowTest extends WatchFixture {
         start(1);
         WatchClient client = client(leader, ONE_RESPONSE);
         List<Watch> watches = IntStream.range(0, 30)
-                .mapToObj(i -> client.watch(watching("a", 0)))
+                .mapToObj(_ -> client.watch(watching("a", 0)))
                 .toList();
         idle();
         // Each write gives new work to the watchers that were just served.

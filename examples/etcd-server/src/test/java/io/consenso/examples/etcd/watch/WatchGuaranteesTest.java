@@ -125,7 +125,7 @@ class WatchGuaranteesTest extends WatchFixture {
         start(1);
         WatchClient client = client(leader, ONE_RESPONSE);
         List<Watch> watches = IntStream.range(0, 10)
-                .mapToObj(i -> client.watch(watching("a", 2).setPrevKv(true)))
+                .mapToObj(_ -> client.watch(watching("a", 2).setPrevKv(true)))
                 .toList();
         idle();
         client.read(3);

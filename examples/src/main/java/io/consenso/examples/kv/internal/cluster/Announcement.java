@@ -78,7 +78,7 @@ record Announcement(ClusterNode node, int partitions, Fullness fullness, Set<Int
                 led.put(Objects.checkIndex(in.readUnsignedShort(), partitions), in.readLong());
             }
             return Optional.of(new Announcement(node, partitions, fullness, held, led));
-        } catch (IOException | IndexOutOfBoundsException e) {
+        } catch (IOException | IndexOutOfBoundsException _) {
             return Optional.empty();
         }
     }

@@ -116,7 +116,7 @@ public final class Topology {
 
     /** Returns all slots in their order, also those that no node serves. */
     public List<Range> ranges() {
-        return rangesOf(partition -> true);
+        return rangesOf(_ -> true);
     }
 
     /** Returns the slots that a node serves, in their order. */

@@ -45,7 +45,7 @@ final class ClusterService implements Service {
 
     ClusterService(ClusterBackend backend) {
         this.backend = backend;
-        node = new Call.Target((limit, version) -> setLimit(backend, limit), (query, mode) -> usage(backend), () -> 0);
+        node = new Call.Target((limit, _) -> setLimit(backend, limit), (_, _) -> usage(backend), () -> 0);
     }
 
     private static CompletableFuture<Bytes> setLimit(ClusterBackend backend, Bytes command) {
@@ -120,7 +120,7 @@ final class ClusterService implements Service {
         if (keys.isEmpty()) {
             throw Transaction.notAllowed();
         }
-        var unused = partition(
+        var _ = partition(
                 backend.topology().get(), keys, session.isAsking() || (session.isReadOnly() && verb.isReadOnly()));
     }
 
@@ -131,7 +131,7 @@ final class ClusterService implements Service {
 
     /** Returns the partition of keys that have one slot, or redirects the client. */
     private static int partition(Topology topology, List<Bytes> keys, boolean servesAnySlot) throws Refusal {
-        int slot = Slots.of(keys.get(0));
+        int slot = Slots.of(keys.getFirst());
         for (Bytes key : keys.subList(1, keys.size())) {
             if (Slots.of(key) != slot) {
                 throw new Refusal("CROSSSLOT Keys in request don't hash to the same slot");

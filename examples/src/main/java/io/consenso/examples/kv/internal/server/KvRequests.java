@@ -164,7 +164,7 @@ final class KvRequests {
         for (int i = ASSIGNMENT_WORDS; i < request.size(); i++) {
             try {
                 bits |= ExpireIf.valueOf(request.option(i)).bit();
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw new Refusal("ERR Unsupported option " + request.text(i).replaceFirst("[\r\n]+\\z", ""));
             }
         }

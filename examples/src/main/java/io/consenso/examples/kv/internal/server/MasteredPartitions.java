@@ -34,8 +34,7 @@ final class MasteredPartitions {
     Call call(KvCommand command) throws Refusal {
         return switch (command.op()) {
             case DBSIZE -> Call.of(each(MasteredPartitions::sum), command);
-            case FLUSHALL ->
-                new Call.Store(each(replies -> Reply.Status.OK), command, false, MasteredPartitions::unsure);
+            case FLUSHALL -> new Call.Store(each(_ -> Reply.Status.OK), command, false, MasteredPartitions::unsure);
             case KEYS -> Call.of(querying(this::keys), command);
             case SCAN -> scan(command);
             default -> throw new IllegalArgumentException(command.op() + " has a key");
@@ -58,7 +57,7 @@ final class MasteredPartitions {
         List<CompletableFuture<Bytes>> sent =
                 mastered.stream().map(this::calls).map(send).toList();
         return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> merge.apply(sent.stream()
+                .thenApply(_ -> merge.apply(sent.stream()
                                 .map(reply -> Reply.decode(reply.join()))
                                 .toList())
                         .encode());
@@ -79,9 +78,7 @@ final class MasteredPartitions {
     /** A {@link Pipeline} never sends KEYS or SCAN through the log. */
     private static Call.Target querying(BiFunction<Bytes, ReadMode, CompletableFuture<Bytes>> query) {
         return new Call.Target(
-                (command, version) -> CompletableFuture.failedFuture(new IllegalStateException("only a query")),
-                query,
-                () -> 0);
+                (_, _) -> CompletableFuture.failedFuture(new IllegalStateException("only a query")), query, () -> 0);
     }
 
     /** Asks one partition after the other, so that all answers together fit the memory that is reserved. */
@@ -93,7 +90,7 @@ final class MasteredPartitions {
                     ? calls(partition).query(list.nextQuery(), mode).thenApply(list::add)
                     : CompletableFuture.completedFuture(false));
         }
-        return goesOn.thenApply(done -> list.reply().encode());
+        return goesOn.thenApply(_ -> list.reply().encode());
     }
 
     private final class KeyList {
@@ -141,7 +138,7 @@ final class MasteredPartitions {
         if (cursor == 0 && mastered.isEmpty()) {
             return Call.answered(page(0, new Reply.Array(List.of())));
         }
-        int partition = cursor == 0 ? mastered.get(0) : (int) (cursor >>> SnapshotMap.CURSOR_BITS);
+        int partition = cursor == 0 ? mastered.getFirst() : (int) (cursor >>> SnapshotMap.CURSOR_BITS);
         if (partition >= count) {
             throw new Refusal("ERR invalid cursor");
         }

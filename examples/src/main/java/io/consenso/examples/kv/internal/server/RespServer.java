@@ -124,7 +124,7 @@ public final class RespServer implements Closeable {
                 account.get(),
                 ready.computeIfAbsent(client.eventLoop(), loop -> new ReadyConnections(loop, shared.service()::batch)));
         connections.put(connection, client.eventLoop());
-        client.closeFuture().addListener(closed -> connections.remove(connection));
+        client.closeFuture().addListener(_ -> connections.remove(connection));
         client.pipeline().addLast(connection);
     }
 
@@ -158,7 +158,7 @@ public final class RespServer implements Closeable {
         public void channelRead(ChannelHandlerContext context, Object client) {
             count(context, 1);
             context.fireChannelRead(client);
-            ((Channel) client).closeFuture().addListener(closed -> {
+            ((Channel) client).closeFuture().addListener(_ -> {
                 if (!context.executor().isShuttingDown()) {
                     context.executor().execute(() -> count(context, -1));
                 }

@@ -106,7 +106,7 @@ final class RespWriter {
         open = null;
         unsentBuffers++;
         account.add(memory);
-        channel.write(out).addListener(sent -> {
+        channel.write(out).addListener(_ -> {
             unsentBuffers--;
             sentBytes += length;
             account.release(memory);

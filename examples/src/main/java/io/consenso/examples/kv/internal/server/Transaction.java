@@ -150,11 +150,11 @@ final class Transaction {
                     replies.add(stored -> KvRequests.finish(verb).apply(stored.next()));
                 } else {
                     Reply reply = Session.answerStateless(verb, request);
-                    replies.add(stored -> reply);
+                    replies.add(_ -> reply);
                 }
             } catch (Refusal invalid) {
                 // Redis reads the arguments only during EXEC, so the other commands run.
-                replies.add(stored -> invalid.reply());
+                replies.add(_ -> invalid.reply());
             }
         }
 

@@ -129,7 +129,7 @@ public final class SnapshotMap {
 
     private static long scan(Leaf first, long count, List<Bytes> keys) {
         long cursor = first.hash & CURSOR_MASK;
-        if (keys.size() >= count && cursor != (Hash64.of(keys.get(keys.size() - 1)) & CURSOR_MASK)) {
+        if (keys.size() >= count && cursor != (Hash64.of(keys.getLast()) & CURSOR_MASK)) {
             return cursor;
         }
         for (Leaf leaf = first; leaf != null; leaf = leaf.next) {

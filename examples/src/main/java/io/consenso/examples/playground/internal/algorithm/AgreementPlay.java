@@ -79,7 +79,7 @@ public final class AgreementPlay<V> extends Play<Agreement<V>> {
                 DRIFT_MAX,
                 new Rounds.AtMoment(Instant.ofEpochMilli(beginsAtMillis.get()), OFFSET_MAX));
         Agreement<V> agreement = kind.join(context, rounds);
-        CompletableFuture<Decision<V>> unused = agreement.decision().whenComplete((decision, problem) -> {
+        CompletableFuture<Decision<V>> _ = agreement.decision().whenComplete((decision, problem) -> {
             if (problem == null) {
                 decided(context, decision);
             } else {
@@ -117,7 +117,7 @@ public final class AgreementPlay<V> extends Play<Agreement<V>> {
         kind.proposals()
                 .forEach((peer, value) -> environment.call(peer, agreement -> {
                     environment.journal().note(peer, "proposes " + value.toUtf8());
-                    CompletableFuture<Decision<V>> unused = agreement.propose(value);
+                    CompletableFuture<Decision<V>> _ = agreement.propose(value);
                 }));
     }
 

@@ -120,8 +120,7 @@ public final class ElectionPlay extends Play<Election> {
         if (leads) {
             environment.journal().recount();
         }
-        CompletableFuture<Void> unused =
-                election.stepDown().whenComplete((nothing, problem) -> toResign.remove(resignation));
+        CompletableFuture<Void> _ = election.stepDown().whenComplete((_, _) -> toResign.remove(resignation));
     }
 
     @Override
@@ -141,7 +140,8 @@ public final class ElectionPlay extends Play<Election> {
     @Override
     public Outcome outcome(PlayEnvironment<Election> environment) {
         List<PeerId> up = environment.up();
-        Optional<Leadership> view = up.isEmpty() ? Optional.empty() : views.getOrDefault(up.get(0), Optional.empty());
+        Optional<Leadership> view =
+                up.isEmpty() ? Optional.empty() : views.getOrDefault(up.getFirst(), Optional.empty());
         String line = isSettled(environment) && view.isPresent()
                 ? "all running processes follow " + view.get().leader() + ", epoch "
                         + view.get().epoch()

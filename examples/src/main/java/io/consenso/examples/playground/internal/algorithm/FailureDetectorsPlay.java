@@ -58,10 +58,10 @@ public final class FailureDetectorsPlay extends Play<ProcessRunner<Long, Heartbe
         HeartbeatProcess process =
                 new HeartbeatProcess(context.member().others(), every, detectors, (detector, peer, isSuspected) -> {
                     Suspicion suspicion = new Suspicion(detector, context.self(), peer);
-                    boolean unused = isSuspected ? suspicions.add(suspicion) : suspicions.remove(suspicion);
+                    boolean _ = isSuspected ? suspicions.add(suspicion) : suspicions.remove(suspicion);
                     context.note((isSuspected ? "suspects " : "trusts ") + peer + " by " + detector);
                 });
-        return ProcessRunner.start(context.member(), process, HeartbeatProcess.CODEC, end -> {});
+        return ProcessRunner.start(context.member(), process, HeartbeatProcess.CODEC, _ -> {});
     }
 
     @Override

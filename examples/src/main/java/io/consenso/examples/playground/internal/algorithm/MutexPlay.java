@@ -100,7 +100,7 @@ public final class MutexPlay extends Play<Mutex> {
         Duration deadline = Duration.ofMillis(environment.timing().millis(DEADLINE_MILLIS));
         environment.call(peer, mutex -> {
             environment.journal().note(peer, "asks for " + load.resource());
-            CompletableFuture<MutexGrant> unused = mutex.acquire(load.resource(), deadline)
+            CompletableFuture<MutexGrant> _ = mutex.acquire(load.resource(), deadline)
                     .whenComplete((grant, problem) -> answered(environment, request, grant, problem));
         });
     }
@@ -139,8 +139,7 @@ public final class MutexPlay extends Play<Mutex> {
             if (holders.remove(request.peer())) {
                 environment.journal().note(request.peer(), "releases " + grant.resource());
             }
-            CompletableFuture<Void> unused =
-                    mutex.release(grant).whenComplete((nothing, problem) -> unsettled.remove(request));
+            CompletableFuture<Void> _ = mutex.release(grant).whenComplete((_, _) -> unsettled.remove(request));
         });
     }
 

@@ -53,7 +53,7 @@ public record PlayRunner<T>(Play<T> play, Consumer<String> printer) {
                 () -> allFaults.getAsBoolean() && play.isOver(environment),
                 environment.timing().limit());
         // Messages that were sent before still arrive.
-        boolean unused =
+        boolean _ =
                 environment.await(() -> false, environment.timing().delayMax().dividedBy(2));
         environment.journal().end();
         Outcome outcome = play.outcome(environment);

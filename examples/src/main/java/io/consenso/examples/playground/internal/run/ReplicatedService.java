@@ -55,7 +55,7 @@ public record ReplicatedService(Replica replica, Coordination coordination) impl
     public static Replica replica(ProcessContext context, Protocol protocol, ReplicatedState state) {
         try {
             Member member = context.member();
-            Node node = Node.start(member.transport(), self -> context.storage().get(), member.host());
+            Node node = Node.start(member.transport(), _ -> context.storage().get(), member.host());
             return node.replica(member.group())
                     .voters(member.peers())
                     .engine(engine(protocol, context.timing()))

@@ -35,7 +35,7 @@ final class SimulatedEnvironment<T> implements PlayEnvironment<T> {
     SimulatedEnvironment(Play<T> play, long seed, Consumer<String> printer) {
         this.play = play;
         simulation = new Simulation(seed, Trace.recording());
-        simulation.trace().labels((name, frame) -> shortened(play.describe(frame)));
+        simulation.trace().labels((_, frame) -> shortened(play.describe(frame)));
         journal = new Journal(() -> simulation.now() - originNanos, printer, play, simulation.trace());
         group = SimulatedGroup.of(simulation, play.peers().size(), this::join);
         simulation.network().disconnectHints(0);

@@ -136,8 +136,7 @@ final class SocketEnvironment<T> implements PlayEnvironment<T> {
 
     @Override
     public void at(long millis, Runnable action) {
-        ScheduledFuture<?> unused =
-                director.schedule(action, Math.max(0, millis - elapsedMillis()), TimeUnit.MILLISECONDS);
+        ScheduledFuture<?> _ = director.schedule(action, Math.max(0, millis - elapsedMillis()), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -181,11 +180,11 @@ final class SocketEnvironment<T> implements PlayEnvironment<T> {
                 () -> poll(condition, holds), 0, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         try {
             return holds.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return false;
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         } finally {

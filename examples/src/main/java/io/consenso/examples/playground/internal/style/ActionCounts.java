@@ -16,7 +16,7 @@ final class ActionCounts {
     void count(ProcessContext context, String verb, String what) {
         context.note(verb + " " + what);
         synchronized (this) {
-            counts.computeIfAbsent(verb, unseen -> new TreeMap<>()).merge(context.self(), 1, Integer::sum);
+            counts.computeIfAbsent(verb, _ -> new TreeMap<>()).merge(context.self(), 1, Integer::sum);
         }
     }
 

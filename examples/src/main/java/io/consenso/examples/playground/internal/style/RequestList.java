@@ -114,7 +114,7 @@ abstract sealed class RequestList {
 
         @Override
         public void applyUpdate(Bytes update) {
-            Bytes unused = add("applies", request(update.toUtf8()), update.toUtf8());
+            Bytes _ = add("applies", request(update.toUtf8()), update.toUtf8());
         }
     }
 

@@ -103,9 +103,9 @@ public final class StylePlay extends Play<StylePlay.StyledReplica> {
         PeerId peer = request.peer();
         environment.call(peer, process -> {
             environment.journal().note(peer, "asks for " + name);
-            CompletableFuture<Bytes> unused = process.replica()
+            CompletableFuture<Bytes> _ = process.replica()
                     .propose(Bytes.ofUtf8(name))
-                    .whenComplete((reply, problem) -> settle(environment, request, name, problem));
+                    .whenComplete((_, problem) -> settle(environment, request, name, problem));
         });
     }
 
@@ -162,7 +162,7 @@ public final class StylePlay extends Play<StylePlay.StyledReplica> {
         List<String> lines = new ArrayList<>(violations);
         if (violations.isEmpty()) {
             lines.add(answered.size() + " of " + requests.size() + " requests answered, each applied once; "
-                    + (states.isEmpty() ? "no process is running" : "all running processes hold " + states.get(0)));
+                    + (states.isEmpty() ? "no process is running" : "all running processes hold " + states.getFirst()));
         }
         lines.add(actions.summary());
         if (faults().isEmpty()) {

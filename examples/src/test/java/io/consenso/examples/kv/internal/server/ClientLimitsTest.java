@@ -51,8 +51,8 @@ class ClientLimitsTest {
 
     private final Backend backend = new Backend(
             "a",
-            (command, version) -> submit(() -> apply(command)),
-            (query, mode) -> submit(() -> store.query(query)),
+            (command, _) -> submit(() -> apply(command)),
+            (query, _) -> submit(() -> store.query(query)),
             () -> FakeReplica.longestValueBytes(store),
             Runnable::run,
             null,

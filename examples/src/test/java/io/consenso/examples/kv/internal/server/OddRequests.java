@@ -26,11 +26,11 @@ public final class OddRequests {
 
     public List<String> next() {
         List<String> words = new ArrayList<>(valid());
-        String name = words.get(0);
+        String name = words.getFirst();
         // The order of keys differs, so a scan must keep its count.
         if (random.nextInt(8) == 0 && !name.equals("SCAN")) {
             if (random.nextBoolean() && words.size() > 1) {
-                words.remove(words.size() - 1);
+                words.removeLast();
             } else {
                 words.add(oneOf("x", "", "nx\0y", "\r\n", "\u00e9\u001b[0m", "y".repeat(100)));
             }
@@ -49,7 +49,7 @@ public final class OddRequests {
         while (random.nextInt(6) > 0) {
             List<String> words =
                     random.nextInt(20) == 0 ? oneOfLines("MULTI", "MULTI x", "DISCARD x", "UNWATCH") : next();
-            if (!words.get(0).matches("(?i)KEYS|SCAN|CONFIG|HELLO|CLIENT|COMMAND")) {
+            if (!words.getFirst().matches("(?i)KEYS|SCAN|CONFIG|HELLO|CLIENT|COMMAND")) {
                 requests.add(words);
             }
         }

@@ -41,7 +41,7 @@ class SnapshotMapTest {
             SnapshotMap map = new SnapshotMap();
             writes.forEach(key -> map.put(key, key));
             List<Bytes> keys = new ArrayList<>();
-            map.capture().forEach((key, value) -> keys.add(key));
+            map.capture().forEach((key, _) -> keys.add(key));
             assertThat(keys).containsExactly(one, other);
         }
     }

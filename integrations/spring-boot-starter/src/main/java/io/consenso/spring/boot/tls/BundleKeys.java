@@ -37,7 +37,7 @@ final class BundleKeys implements Callable<TlsKeys> {
         this.name = name;
         this.acceptsAnonymousClients = acceptsAnonymousClients;
         // Without a handler, Boot warns at each update that nothing may have noticed it.
-        bundles.addBundleUpdateHandler(name, updated -> {});
+        bundles.addBundleUpdateHandler(name, _ -> {});
     }
 
     @Override
@@ -65,7 +65,7 @@ final class BundleKeys implements Callable<TlsKeys> {
         try {
             PrivateKey key = (PrivateKey) store.getKey(alias, password.toCharArray());
             return TlsKeys.mutual(trusted, List.of(store.getCertificateChain(alias)), key);
-        } catch (UnrecoverableKeyException e) {
+        } catch (UnrecoverableKeyException _) {
             throw new KeyStoreException("the password of the key " + alias + " is wrong; set key.password");
         }
     }
@@ -114,6 +114,6 @@ final class BundleKeys implements Callable<TlsKeys> {
         } else if (isNamed || keys.size() > 1) {
             throw new KeyStoreException("key.alias must be one of " + keys + (isNamed ? ", not " + wanted : ""));
         }
-        return keys.get(0);
+        return keys.getFirst();
     }
 }

@@ -64,7 +64,7 @@ class LocksAutoConfigurationTest {
     static class OwnBeans {
         @Bean
         LockProvider provider() {
-            return configuration -> Optional.empty();
+            return _ -> Optional.empty();
         }
 
         @Bean

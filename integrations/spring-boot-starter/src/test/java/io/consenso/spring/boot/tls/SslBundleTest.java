@@ -146,7 +146,7 @@ class SslBundleTest {
     }
 
     private X509Certificate certificate(String file) throws IOException {
-        return PemContent.load(directory.resolve(file)).getCertificates().get(0);
+        return PemContent.load(directory.resolve(file)).getCertificates().getFirst();
     }
 
     /** Later properties replace earlier ones. */

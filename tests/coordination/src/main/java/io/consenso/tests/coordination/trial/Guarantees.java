@@ -120,7 +120,7 @@ final class Guarantees {
         long limitNanos = limit.toSeconds() > 1_000_000 ? Long.MAX_VALUE / 2 : limit.toNanos() + limit.toNanos() / 16;
         Call call = new Call(what, process, simulation.now() + limitNanos);
         open.add(call);
-        CompletableFuture<?> unused = answer.whenComplete((value, failure) -> open.remove(call));
+        CompletableFuture<?> _ = answer.whenComplete((_, _) -> open.remove(call));
     }
 
     /** Checks and records a grant when its holder receives it. */
@@ -137,7 +137,7 @@ final class Guarantees {
             if (!isBusy && askedNanos >= phaseBeganNanos) {
                 requireOrder(name, hold.token(), askedNanos);
             }
-            CompletableFuture<Void> unused = hold.lost()
+            CompletableFuture<Void> _ = hold.lost()
                     .orElseGet(CompletableFuture::new)
                     .thenRun(() -> {
                         if (phase == Phase.STRICT) {
@@ -149,13 +149,13 @@ final class Guarantees {
         if (isExclusive) {
             highestExclusive.merge(name, hold.token(), Math::max);
         }
-        held.computeIfAbsent(name, unknown -> new ArrayList<>()).add(new Granted(permits, process, hold));
+        held.computeIfAbsent(name, _ -> new ArrayList<>()).add(new Granted(permits, process, hold));
         turns.merge(name, 1L, Long::sum);
     }
 
     /** Tokens increase in the order of the grants, but the holders may learn of them in a different order. */
     private void requireOrder(String name, long token, long askedNanos) {
-        NavigableMap<Long, Long> asked = askedByToken.computeIfAbsent(name, unknown -> new TreeMap<>());
+        NavigableMap<Long, Long> asked = askedByToken.computeIfAbsent(name, _ -> new TreeMap<>());
         asked.put(token, askedNanos);
         for (long earlier : asked.headMap(token).values()) {
             if (askedNanos + IN_THE_LOG_NANOS < earlier) {

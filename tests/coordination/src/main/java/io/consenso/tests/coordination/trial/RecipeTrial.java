@@ -266,7 +266,7 @@ public final class RecipeTrial {
     /** Checks that a new client can acquire everything after all others were closed. */
     private void requireNothingIsLeft() {
         processes.forEach((peer, process) -> await(peer, process::closeAsync));
-        PeerId peer = cluster.peers().get(0);
+        PeerId peer = cluster.peers().getFirst();
         Coordination[] last = new Coordination[1];
         cluster.node(peer)
                 .run(() -> last[0] = Coordination.on(

@@ -135,7 +135,7 @@ final class UserProcess {
         Coordination busy = clients.get(0);
         Coordination quiet = clients.get(1);
         long askedNanos = guarantees.now();
-        CompletableFuture<Void> unused = quiet.lock("kept").acquire(duration).thenAccept(hold -> {
+        CompletableFuture<Void> _ = quiet.lock("kept").acquire(duration).thenAccept(hold -> {
             HeldGrant held = HeldGrant.of(hold);
             guarantees.granted(this, "kept", 1, true, askedNanos, held);
             lane.after(duration.toNanos(), () -> guarantees.call(this, "release", LEASE, held.release()));
@@ -153,7 +153,7 @@ final class UserProcess {
             isFlooded = false;
             return;
         }
-        CompletableFuture<Void> unused = busy.counter("flood").add(1).handle((sum, failure) -> {
+        CompletableFuture<Void> _ = busy.counter("flood").add(1).handle((_, failure) -> {
             if (failure == null) {
                 flood(busy, beganNanos, lastingNanos);
             } else {
@@ -187,13 +187,13 @@ final class UserProcess {
     private void campaign() {
         observers.clear();
         for (int i = 0; i < ELECTIONS; i++) {
-            observers.add(clients.get(0).leaderLatch("election" + i));
+            observers.add(clients.getFirst().leaderLatch("election" + i));
         }
         // The order differs between processes.
         int first = random.nextInt(ELECTIONS);
         for (int i = 0; i < ELECTIONS; i++) {
             int election = (first + i) % ELECTIONS;
-            elections[election] = new ReplicatedElection(clients.get(0), "election" + election);
+            elections[election] = new ReplicatedElection(clients.getFirst(), "election" + election);
         }
     }
 
@@ -248,7 +248,7 @@ final class UserProcess {
         guarantees.call(this, "stepDown", LEASE, stepDown(election));
         if (random.nextBoolean()) {
             elections[election].close();
-            elections[election] = new ReplicatedElection(clients.get(0), "election" + election);
+            elections[election] = new ReplicatedElection(clients.getFirst(), "election" + election);
         }
         pause();
     }
@@ -258,7 +258,7 @@ final class UserProcess {
         CompletableFuture<Long> party =
                 client().barrier("barrier", Guarantees.PARTIES).await(deadline);
         guarantees.call(this, "await", deadline.equals(FOREVER) ? FOREVER : deadline.plus(LEASE), party);
-        CompletableFuture<Void> unused = party.handle((generation, failure) -> {
+        CompletableFuture<Void> _ = party.handle((generation, failure) -> {
             if (failure == null) {
                 guarantees.passed(generation);
             } else if (isFlooded) {
@@ -279,7 +279,7 @@ final class UserProcess {
         }
         guarantees.adding();
         CompletableFuture<Long> added = client().counter("counter").add(1);
-        CompletableFuture<Long> unused = added.whenComplete((sum, failure) -> guarantees.added(failure));
+        CompletableFuture<Long> _ = added.whenComplete((_, failure) -> guarantees.added(failure));
         then("add", added, sum -> guarantees.changed("counter", before, sum));
     }
 
@@ -298,7 +298,7 @@ final class UserProcess {
                 return made;
             });
         });
-        then("get and compareAndSet", CHANGE.multipliedBy(2), replaced, version -> {});
+        then("get and compareAndSet", CHANGE.multipliedBy(2), replaced, _ -> {});
     }
 
     /** Checks that a new watcher is told of a change that follows at once. */
@@ -320,8 +320,8 @@ final class UserProcess {
                 told.complete(null);
             }
         });
-        CompletableFuture<Void> unused = told.thenRun(() -> close(watch));
-        then("put", map.put(key, value), version -> {
+        CompletableFuture<Void> _ = told.thenRun(() -> close(watch));
+        then("put", map.put(key, value), _ -> {
             if (clients.contains(client)) {
                 guarantees.call(this, "a new watcher", Duration.ZERO, told);
             }
@@ -355,7 +355,7 @@ final class UserProcess {
     /** Registers a call that must be answered within this time. The user continues after the answer. */
     private <T> void then(String call, Duration limit, CompletableFuture<T> answer, Consumer<T> check) {
         guarantees.call(this, call, limit, answer);
-        CompletableFuture<Void> unused = answer.handle((value, failure) -> {
+        CompletableFuture<Void> _ = answer.handle((value, failure) -> {
             if (failure == null) {
                 check.accept(value);
             }
@@ -421,7 +421,7 @@ final class UserProcess {
             Function<T, Optional<HeldGrant>> granted) {
         long askedNanos = guarantees.now();
         guarantees.call(this, "request for " + name, deadline, asked);
-        CompletableFuture<Void> unused = asked.handle((answer, failure) -> {
+        CompletableFuture<Void> _ = asked.handle((answer, failure) -> {
             Optional<HeldGrant> held = failure == null ? granted.apply(answer) : Optional.empty();
             if (held.isPresent()) {
                 guarantees.granted(this, name, permits, isExclusive, askedNanos, held.get());
@@ -457,7 +457,7 @@ final class UserProcess {
     private void release(HeldGrant hold) {
         CompletableFuture<Void> released = hold.release();
         guarantees.call(this, "release", LEASE, released);
-        CompletableFuture<Void> unused = released.thenRun(this::pause);
+        CompletableFuture<Void> _ = released.thenRun(this::pause);
     }
 
     /** Cancels some requests at about the time of their answer. */

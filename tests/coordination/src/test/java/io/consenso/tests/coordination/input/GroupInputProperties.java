@@ -119,7 +119,7 @@ class GroupInputProperties {
             assertEnds(
                     group,
                     group.remotely(
-                            () -> client.propose(Bytes.wrap(group.commands().get(0)))));
+                            () -> client.propose(Bytes.wrap(group.commands().getFirst()))));
             assertEnds(group, group.remotely(() -> client.query(Bytes.EMPTY)));
             assertEnds(group, group.remotely(() -> client.admin().status()));
             assertEnds(group, group.remotely(() -> client.admin().members()));
@@ -195,7 +195,7 @@ class GroupInputProperties {
         group.simulation.run(Duration.ofSeconds(15));
         assertThat(group.cluster.halted()).isEmpty();
         group.await(group.cluster.propose(
-                group.cluster.awaitLeader(SOON), Bytes.wrap(group.commands().get(0))));
+                group.cluster.awaitLeader(SOON), Bytes.wrap(group.commands().getFirst())));
     }
 
     private static void assertEnds(RecordedGroup group, CompletableFuture<?> call) {

@@ -60,8 +60,8 @@ public final class RecordedGroup implements AutoCloseable {
                         .compressSnapshots(true)
                         .trailingEntries(0)
                         .build());
-        simulation.network().filter((from, to, group, frame) -> {
-            frames.computeIfAbsent(group, added -> new LinkedHashMap<>()).putIfAbsent(frame.length(), frame.toArray());
+        simulation.network().filter((from, _, group, frame) -> {
+            frames.computeIfAbsent(group, _ -> new LinkedHashMap<>()).putIfAbsent(frame.length(), frame.toArray());
             senders.putIfAbsent(frame, from);
             return Verdict.DELIVER;
         });
@@ -91,12 +91,12 @@ public final class RecordedGroup implements AutoCloseable {
         await(remotely(() -> locks.map("map").put("key", Bytes.ofUtf8("value"))));
         await(remotely(() -> locks.map("map").get("key")));
         // The state machine rejects both, but their frames are valid.
-        await(cluster.propose(follower, Bytes.EMPTY).handle((reply, failure) -> 0));
-        await(cluster.query(follower, Bytes.EMPTY, ReadMode.LINEARIZABLE).handle((reply, failure) -> 0));
+        await(cluster.propose(follower, Bytes.EMPTY).handle((_, _) -> 0));
+        await(cluster.query(follower, Bytes.EMPTY, ReadMode.LINEARIZABLE).handle((_, _) -> 0));
     }
 
     private void administer(PeerId leader, PeerId follower) {
-        Client client = clients.get(0);
+        Client client = clients.getFirst();
         await(remotely(() -> client.admin().status()));
         await(remotely(() -> client.admin().members().thenCompose(client.admin()::changeMembership)));
         await(remotely(() -> client.admin().backup(backup)));
@@ -110,7 +110,7 @@ public final class RecordedGroup implements AutoCloseable {
         clients.forEach(Client::close);
         clients.clear();
         clients.add(Client.open(remote.transport(), NAME, ClientOptions.defaults(), remote.host()));
-        return clients.get(0);
+        return clients.getFirst();
     }
 
     <T> CompletableFuture<T> remotely(Supplier<CompletableFuture<T>> call) {

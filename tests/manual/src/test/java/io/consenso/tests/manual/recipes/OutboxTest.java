@@ -165,7 +165,7 @@ class OutboxTest {
         for (String receiver : receivers()) {
             for (Notice notice : notices(receiver, from, until)) {
                 await(() -> group.propose(notice)
-                        .handle((reply, failure) -> failure == null)
+                        .handle((_, failure) -> failure == null)
                         .join());
             }
         }

@@ -37,7 +37,7 @@ final class Pod extends LocalProcess {
         ProcessCluster.requireRunning(this);
         try (Socket socket = connect(peers)) {
             return socket.isConnected();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -75,6 +75,6 @@ final class Pod extends LocalProcess {
                 .map(LEADS::matcher)
                 .filter(Matcher::find)
                 .mapToLong(line -> Long.parseLong(line.group(1)))
-                .reduce(0, (earlier, later) -> later);
+                .reduce(0, (_, later) -> later);
     }
 }

@@ -51,7 +51,7 @@ final class Pods extends ProcessCluster<Pod> {
     }
 
     private String host(int ordinal) {
-        return id(ordinal) + ".pods:" + ports.get(0);
+        return id(ordinal) + ".pods:" + ports.getFirst();
     }
 
     private String peer(int ordinal) {
@@ -149,7 +149,7 @@ final class Pods extends ProcessCluster<Pod> {
 
     /** Runs {@code consenso recover} on the volume of one of three stopped nodes, whose name is then unknown. */
     void recover(int survivor) throws IOException, InterruptedException {
-        String own = id(survivor) + "=" + nextIp() + ":" + ports.get(0);
+        String own = id(survivor) + "=" + nextIp() + ":" + ports.getFirst();
         String peers = IntStream.range(0, 3)
                 .mapToObj(ordinal -> ordinal == survivor ? own : peer(ordinal))
                 .collect(Collectors.joining(","));
@@ -160,7 +160,7 @@ final class Pods extends ProcessCluster<Pod> {
                 "--data=" + path(id(survivor)),
                 "--peers=" + peers,
                 "--tls=" + secret(id(survivor)).directory());
-        Scripts.run(Path.of(command.get(0)), command.stream().skip(1).toArray(String[]::new));
+        Scripts.run(Path.of(command.getFirst()), command.stream().skip(1).toArray(String[]::new));
     }
 
     /** Starts clients that know only the first three names. */

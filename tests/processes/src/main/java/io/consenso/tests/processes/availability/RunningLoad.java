@@ -148,7 +148,7 @@ final class RunningLoad implements AutoCloseable {
         Set<Long> writes = audit.acknowledged();
         long index = clients.stream().mapToLong(LoadTarget::index).max().orElseThrow();
         retry(() -> {
-            clients.get(0).requireMembers(count, index);
+            clients.getFirst().requireMembers(count, index);
             return count;
         });
         round.replicated(writes);
@@ -160,7 +160,7 @@ final class RunningLoad implements AutoCloseable {
         round.loseMajority();
         Load.Clients fresh;
         try (LoadTarget target = open()) {
-            fresh = load.start(1, settings.pause(), any -> actor(settings.clients(), target));
+            fresh = load.start(1, settings.pause(), _ -> actor(settings.clients(), target));
             TimeUnit.SECONDS.sleep(seconds);
             fresh.requestStop();
         }
@@ -192,7 +192,7 @@ final class RunningLoad implements AutoCloseable {
         require(!round.isLost(), "the majority is still lost, so the writes cannot be checked");
         await();
         load.stop();
-        List<GroupCalls> reader = clients.get(0).groups();
+        List<GroupCalls> reader = clients.getFirst().groups();
         round.check(retry(() -> round.read(reader)));
         for (Map.Entry<Round, List<Map<String, List<Long>>>> old : survivors.entrySet()) {
             require(

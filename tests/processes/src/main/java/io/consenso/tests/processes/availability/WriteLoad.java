@@ -83,7 +83,7 @@ public final class WriteLoad implements Callable<Integer> {
     public static void main(String[] args) {
         LocalProcess.exitWithParent();
         System.exit(Arguments.configure(new CommandLine(new WriteLoad()), TimeUnit.SECONDS)
-                .setExecutionExceptionHandler((e, line, parsed) -> {
+                .setExecutionExceptionHandler((e, _, _) -> {
                     System.out.println("FAIL " + ForeignText.reason(e));
                     return 1;
                 })

@@ -29,7 +29,7 @@ public class BootProcess extends LocalProcess {
     public record Answer(int status, String body) {}
 
     public BootProcess(String id, Path jar, Path log, List<String> properties) {
-        this(id, jar, log, properties, LocalCluster.freePorts(1).get(0));
+        this(id, jar, log, properties, LocalCluster.freePorts(1).getFirst());
     }
 
     private BootProcess(String id, Path jar, Path log, List<String> properties, int port) {

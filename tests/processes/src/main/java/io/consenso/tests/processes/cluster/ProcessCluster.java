@@ -90,7 +90,7 @@ public class ProcessCluster<P extends LocalProcess> implements AutoCloseable {
 
     /** Returns the port on which a process listens for its peers. The first call chooses a free one. */
     public final int port(String id) {
-        return ports.computeIfAbsent(id, unused -> LocalCluster.freePorts(1).get(0));
+        return ports.computeIfAbsent(id, _ -> LocalCluster.freePorts(1).getFirst());
     }
 
     public final String address(String id) {
@@ -207,7 +207,7 @@ public class ProcessCluster<P extends LocalProcess> implements AutoCloseable {
             throws E, InterruptedException {
         List<T> found = new ArrayList<>();
         await(what, () -> search.get().map(found::add).isPresent());
-        return found.get(0);
+        return found.getFirst();
     }
 
     /** Returns what the message of a timeout tells about the processes. */

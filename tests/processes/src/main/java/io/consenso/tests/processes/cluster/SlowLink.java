@@ -71,7 +71,7 @@ public final class SlowLink implements AutoCloseable {
             try {
                 Socket caller = listener.accept();
                 start(() -> forward(caller));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The link or the connection was closed.
             }
         }
@@ -91,7 +91,7 @@ public final class SlowLink implements AutoCloseable {
             called.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
             start(() -> copy(called, caller));
             copy(caller, called);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The target is down. The caller's connection is closed.
         } finally {
             callers.remove(caller);
@@ -129,9 +129,9 @@ public final class SlowLink implements AutoCloseable {
             for (Future<?> write : underWay) {
                 write.get();
             }
-        } catch (IOException | ExecutionException e) {
+        } catch (IOException | ExecutionException _) {
             // One side closed its connection.
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             delayed.shutdownNow();

@@ -111,7 +111,7 @@ public final class ThreeReplicas {
                     .listener(new ReplicaListener() {})
                     .start());
         }
-        get(replicas.get(0).propose(Bytes.EMPTY));
+        get(replicas.getFirst().propose(Bytes.EMPTY));
         long count = useClient(group);
         for (Replica replica : replicas) {
             long seen = get(replica.query(Bytes.EMPTY)).toLong();
@@ -119,13 +119,13 @@ public final class ThreeReplicas {
                 throw new IllegalStateException("a replica counts " + seen + ", but the client " + count);
             }
         }
-        get(replicas.get(0).checkpoint());
+        get(replicas.getFirst().checkpoint());
         return count;
     }
 
     /** The group has one member and takes no snapshot, so the next run reads all its entries. */
     private long countLarge() throws Exception {
-        Node node = nodes.get(0);
+        Node node = nodes.getFirst();
         Replica replica = node.replica("large")
                 .voters(List.of(node.self()))
                 .engine(Raft.engine())

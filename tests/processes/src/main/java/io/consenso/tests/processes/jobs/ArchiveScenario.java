@@ -129,7 +129,8 @@ public final class ArchiveScenario implements Scenario {
                     job.id(),
                     Math.max(0, lostNanos - answer.getValue()) / 1e9);
         }
-        long oldestNanos = missing.isEmpty() ? 0 : lostNanos - missing.get(0).getValue();
+        long oldestNanos =
+                missing.isEmpty() ? 0 : lostNanos - missing.getFirst().getValue();
         print(
                 "  %d of %d acknowledged jobs and completions are missing, all from the last %.2f s",
                 missing.size(), acknowledged.size(), oldestNanos / 1e9);

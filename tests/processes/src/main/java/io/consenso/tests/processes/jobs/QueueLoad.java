@@ -75,7 +75,7 @@ final class QueueLoad extends Load {
 
     /** Starts workers and producers, and returns the producers. */
     Clients start() {
-        start(WORKERS, Duration.ZERO, client -> this::work);
+        start(WORKERS, Duration.ZERO, _ -> this::work);
         return start(PRODUCERS, Duration.ZERO, client -> random -> produce(client, random));
     }
 

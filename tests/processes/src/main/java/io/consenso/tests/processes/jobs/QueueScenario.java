@@ -57,11 +57,11 @@ public final class QueueScenario implements Scenario {
             startAndWork();
             nodes.losePower();
             startAndWork();
-            killAndUpgrade(nodes.oldNodes().get(0));
+            killAndUpgrade(nodes.oldNodes().getFirst());
             startAndWork();
 
             require(!nodes.hasLogged(MIGRATION_BEGINS), "the migration has begun beside a node of version 1");
-            killAndUpgrade(nodes.oldNodes().get(0));
+            killAndUpgrade(nodes.oldNodes().getFirst());
             start();
             nodes.await("the migration", Duration.ofMillis(10), () -> nodes.hasLogged(MIGRATION_BEGINS));
             nodes.losePower();

@@ -36,7 +36,7 @@ public final class BackedUpNode {
                 TimeUnit.SECONDS.sleep(1);
                 System.out.println(DONE + readAll(data));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -51,7 +51,7 @@ public final class BackedUpNode {
                     count += read(path);
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The directory does not exist yet or was deleted.
         }
         return count;
@@ -61,7 +61,7 @@ public final class BackedUpNode {
         try (InputStream in = Files.newInputStream(file)) {
             in.transferTo(OutputStream.nullOutputStream());
             return 1;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }

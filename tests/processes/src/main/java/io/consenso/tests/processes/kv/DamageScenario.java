@@ -102,7 +102,7 @@ public final class DamageScenario implements Scenario {
 
     private static Optional<Storage.Damage> damageIn(Path directory) throws IOException {
         try (ReadOnlyStorage storage = ReadOnlyStorage.open(directory)) {
-            return storage.verify(storage.groups().get(0));
+            return storage.verify(storage.groups().getFirst());
         }
     }
 }

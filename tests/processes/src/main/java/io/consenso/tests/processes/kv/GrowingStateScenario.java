@@ -75,7 +75,7 @@ public final class GrowingStateScenario implements Scenario {
             cluster.start();
             if (partitions == 0) {
                 try (Client client = Client.open(transport, PhotoNode.GROUP)) {
-                    new Run(cluster, volumes, album -> client).run();
+                    new Run(cluster, volumes, _ -> client).run();
                 }
             } else {
                 try (PartitionClient client = PartitionClient.open(transport, PhotoNode.GROUP)) {
@@ -194,7 +194,7 @@ public final class GrowingStateScenario implements Scenario {
             for (LocalProcess node : cluster.processes()) {
                 reports.add(node.logLines().stream()
                         .filter(line -> line.startsWith(PhotoNode.APPLIED))
-                        .reduce(node.id(), (earlier, later) -> later));
+                        .reduce(node.id(), (_, later) -> later));
             }
             return reports.size() == 1;
         }

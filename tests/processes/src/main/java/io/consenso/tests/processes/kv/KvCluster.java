@@ -112,7 +112,7 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
     }
 
     private static int freePort() {
-        return LocalCluster.freePorts(1).get(0);
+        return LocalCluster.freePorts(1).getFirst();
     }
 
     private static List<String> words(Path launcher) {

@@ -106,7 +106,7 @@ public final class MachineScenario implements Scenario {
      * process.
      */
     private static void startSecondProcess(KvCluster cluster) throws Exception {
-        NodeProcess node = cluster.nodes().get(0);
+        NodeProcess node = cluster.nodes().getFirst();
         cluster.await("a backup of " + node.id(), () -> backups(node) > 0);
         NodeProcess second = cluster.secondProcess(node);
         second.start();

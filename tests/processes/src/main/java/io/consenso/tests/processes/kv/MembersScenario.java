@@ -33,11 +33,11 @@ public final class MembersScenario implements Scenario {
             }
             KvLoad load = new KvLoad(cluster, WRITERS);
             try (load) {
-                cluster.wipe(cluster.nodes().get(0));
+                cluster.wipe(cluster.nodes().getFirst());
                 printPause("the disk of a founder replaced by an empty one", load);
                 for (NewNode next : added.subList(0, 3)) {
                     cluster.addMember(next);
-                    cluster.removeMember(cluster.nodes().get(0));
+                    cluster.removeMember(cluster.nodes().getFirst());
                 }
                 printPause("all three nodes replaced", load);
                 cluster.addMember(added.get(3));
@@ -49,7 +49,7 @@ public final class MembersScenario implements Scenario {
                     cluster.move(node);
                 }
                 printPause("each node restarted at another address", load);
-                cluster.wipe(cluster.nodes().get(0));
+                cluster.wipe(cluster.nodes().getFirst());
                 printPause("the disk of an added node replaced by an empty one", load);
                 load.awaitAcknowledged(1_000);
             }

@@ -39,7 +39,7 @@ final class NodeProcess extends LocalProcess {
                 int colon = line.indexOf(':');
                 fields.put(line.substring(0, colon), line.substring(colon + 1));
             });
-        } catch (JedisException e) {
+        } catch (JedisException _) {
             return Map.of();
         }
         return Collections.unmodifiableMap(fields);

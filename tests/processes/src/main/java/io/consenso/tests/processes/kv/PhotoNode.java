@@ -92,7 +92,7 @@ public final class PhotoNode {
                 .partitions(count)
                 .engine(engine)
                 .options(options)
-                .stateMachine(partition -> new Albums())
+                .stateMachine(_ -> new Albums())
                 .start(node, WantedMembers.of(args[3]));
         return () -> partitions.replicas().values();
     }

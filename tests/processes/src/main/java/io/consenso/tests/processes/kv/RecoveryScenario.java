@@ -73,7 +73,7 @@ public final class RecoveryScenario implements Scenario {
     }
 
     private static void restart(KvCluster cluster) throws Exception {
-        NodeProcess node = cluster.nodes().get(0);
+        NodeProcess node = cluster.nodes().getFirst();
         do {
             write(List.of(node), 10);
         } while (node.number("applied_index") <= node.number("snapshot_index"));

@@ -101,7 +101,7 @@ public final class SmallVolumeScenario implements Scenario {
                 throw new IllegalStateException(node.id() + " has lost value " + number);
             }
             return true;
-        } catch (JedisException e) {
+        } catch (JedisException _) {
             return false;
         }
     }

@@ -111,7 +111,7 @@ final class Writer implements Load.Actor {
             try {
                 jedis = nodes.get(at).get();
                 jedis.connect();
-            } catch (JedisConnectionException e) {
+            } catch (JedisConnectionException _) {
                 useNextNode();
             }
         }

@@ -107,7 +107,7 @@ final class LedgerLoad extends Load implements Flow.Subscriber<FeedEvent<Booking
         stop();
         // This fails if the timer was lost.
         ledger.propose(new Cancel(ORDER)).get();
-        Booking last = ledger.propose(new Open("last", 0)).get().bookings().get(0);
+        Booking last = ledger.propose(new Open("last", 0)).get().bookings().getFirst();
         openings.add(last);
         await("the end of the feed", () -> feed.contains(last));
         List<Booking> bookings = List.copyOf(feed);

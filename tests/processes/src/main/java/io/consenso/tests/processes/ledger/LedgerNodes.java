@@ -131,7 +131,7 @@ final class LedgerNodes extends ProcessCluster<LocalProcess> {
     long applied(String id) throws InterruptedException {
         try {
             return admin.status(PeerId.of(id), Duration.ofMillis(500)).get().appliedIndex();
-        } catch (ExecutionException e) {
+        } catch (ExecutionException _) {
             return -1;
         }
     }

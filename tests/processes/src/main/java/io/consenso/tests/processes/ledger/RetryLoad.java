@@ -104,7 +104,7 @@ final class RetryLoad extends Load {
         Clients repeating = start(
                 callers.size(),
                 Duration.ofDays(1),
-                number -> random -> callers.get(number).repeatAll());
+                number -> _ -> callers.get(number).repeatAll());
         repeating.requestStop();
         stop();
         for (Caller caller : callers) {

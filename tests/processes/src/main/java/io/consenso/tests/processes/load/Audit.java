@@ -192,7 +192,7 @@ public final class Audit {
 
     /** Checks that each acknowledged write is applied as its reply says, that no refused one is, and none twice. */
     public void requireEachOnce(List<Applied> applied) {
-        check(applied, key -> true, acknowledged());
+        check(applied, _ -> true, acknowledged());
     }
 
     private synchronized int check(List<Applied> applied, Predicate<String> keys, Set<Long> required) {

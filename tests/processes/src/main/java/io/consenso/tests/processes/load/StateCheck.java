@@ -27,7 +27,7 @@ public final class StateCheck {
             nodes.await("the digest of " + id, () -> {
                 StateDigest digest = admin.checked(PeerId.of(id), index).get();
                 require(digest.problem().isEmpty(), id + " has no digest: " + digest);
-                digest.value().ifPresent(value -> digests.add(digest));
+                digest.value().ifPresent(_ -> digests.add(digest));
                 return digest.value().isPresent();
             });
             List<Divergence> found = admin.divergences(PeerId.of(id)).get();

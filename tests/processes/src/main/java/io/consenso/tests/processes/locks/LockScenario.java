@@ -43,7 +43,7 @@ public final class LockScenario implements Scenario {
                 cluster.add(LockService.process(id, peers, own, data, protocol, TURN));
             }
             cluster.start();
-            await(cluster, "the first holder", line -> true, 0);
+            await(cluster, "the first holder", _ -> true, 0);
             kill(cluster);
             pause(cluster);
             disconnect(cluster);
@@ -111,11 +111,7 @@ public final class LockScenario implements Scenario {
     /** Waits for a process that has just got the lock. */
     private static Line awaitNewHolder(ProcessCluster<?> cluster) throws IOException, InterruptedException {
         List<Line> lines = file(cluster).lines();
-        return await(
-                cluster,
-                "a new holder",
-                line -> true,
-                lines.get(lines.size() - 1).token());
+        return await(cluster, "a new holder", _ -> true, lines.getLast().token());
     }
 
     private static Line awaitOtherHolder(ProcessCluster<?> cluster, Line before)

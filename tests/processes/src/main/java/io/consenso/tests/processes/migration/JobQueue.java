@@ -77,8 +77,8 @@ public final class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.
             .convertedIn(
                     2,
                     Jackson3Codec.of(Job.class),
-                    (id, old) -> new Job(old.queue(), old.text(), 0, Instant.ofEpochMilli(old.addedMillis())),
-                    (id, job) -> new OldJob(
+                    (_, old) -> new Job(old.queue(), old.text(), 0, Instant.ofEpochMilli(old.addedMillis())),
+                    (_, job) -> new OldJob(
                             job.queue(), job.payload(), job.submitted().toEpochMilli()));
     // end::tables[]
 

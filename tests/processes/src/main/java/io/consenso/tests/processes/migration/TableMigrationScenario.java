@@ -59,7 +59,7 @@ public final class TableMigrationScenario implements Scenario {
             load.useVersion2();
             load.awaitMore(COMMANDS_PER_STEP);
             load.stop();
-            expected.requireExactly(nodes.rows(FOUNDERS.get(0)));
+            expected.requireExactly(nodes.rows(FOUNDERS.getFirst()));
             StateCheck.requireEqualStates(nodes, nodes.client.admin());
             nodes.requireRunning();
         }
@@ -87,8 +87,8 @@ public final class TableMigrationScenario implements Scenario {
         killAndStart(nodes, second, List.of(second));
         nodes.awaitReady(2);
         // The check of the tables reads this node, so the new tables must also survive a start.
-        nodes.process(FOUNDERS.get(0)).kill();
-        nodes.start(FOUNDERS.get(0), 2);
+        nodes.process(FOUNDERS.getFirst()).kill();
+        nodes.start(FOUNDERS.getFirst(), 2);
     }
 
     /** Returns the leader as soon as its migration has covered this many rows, or has ended. */

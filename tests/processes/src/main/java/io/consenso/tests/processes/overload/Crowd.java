@@ -141,7 +141,7 @@ final class Crowd implements AutoCloseable {
                 } else {
                     client.tick();
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 end();
             }
         }
@@ -154,7 +154,7 @@ final class Crowd implements AutoCloseable {
                         key.channel().register(readers, SelectionKey.OP_READ, this);
                     }
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 end();
             }
         }

@@ -75,7 +75,7 @@ public final class OverloadScenario implements Scenario {
         static Report of(LocalProcess node) throws IOException {
             return node.logLines().stream()
                     .filter(line -> line.matches(OverloadedNode.STATUS + "\\w+ \\d+ \\d+"))
-                    .reduce((earlier, later) -> later)
+                    .reduce((_, later) -> later)
                     .map(line -> line.split(" ", -1))
                     .map(words ->
                             new Report(Role.valueOf(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3])))
@@ -102,7 +102,7 @@ public final class OverloadScenario implements Scenario {
 
         void run() throws Exception {
             await("a leader", () -> leader().isPresent());
-            load.start(1, Duration.ofMillis(50), client -> random -> useGroup());
+            load.start(1, Duration.ofMillis(50), _ -> _ -> useGroup());
             await("commands on all members", () -> hasApplied(nodes, 10));
             LocalProcess leader = leader().orElseThrow();
             long epoch = Report.of(leader).epoch();

@@ -158,7 +158,7 @@ final class CountingLoad extends Load {
                 int port = diversions.getOrDefault(preferred, preferred);
                 try {
                     Jedis node = connections.computeIfAbsent(
-                            port, any -> new Jedis(ProcessCluster.LOOPBACK, port, TIMEOUT_MILLIS));
+                            port, _ -> new Jedis(ProcessCluster.LOOPBACK, port, TIMEOUT_MILLIS));
                     if (port != preferred) {
                         node.asking();
                     }
@@ -204,7 +204,7 @@ final class CountingLoad extends Load {
         private void closeBroken(Jedis broken) {
             try {
                 broken.close();
-            } catch (JedisException e) {
+            } catch (JedisException _) {
                 // It could not send the rest of the request.
             }
         }

@@ -36,7 +36,7 @@ record Run(String process, Instant begin, Instant end, Instant lockedUntil) {
                 runs.add(new Run(process, Instant.parse(found.group(1)), Instant.MAX, lockedUntil));
                 lockedUntil = Instant.MAX;
             } else if (found.matches()) {
-                Run open = runs.remove(runs.size() - 1);
+                Run open = runs.removeLast();
                 runs.add(new Run(process, open.begin, Instant.parse(found.group(1)), open.lockedUntil));
             }
         }

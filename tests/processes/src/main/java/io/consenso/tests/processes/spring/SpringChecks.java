@@ -105,7 +105,7 @@ public final class SpringChecks {
             order(process);
         }
         Answer refused =
-                shops.processes().get(0).send("POST", "/orders?count=5000").join();
+                shops.processes().getFirst().send("POST", "/orders?count=5000").join();
         require(refused.status() == 409, "an order beyond the stock got " + refused);
         for (ShopProcess process : shops.processes()) {
             requireStock(process, process.get("/stock"));
@@ -234,7 +234,7 @@ public final class SpringChecks {
 
     private void awaitJobBeside(ShopProcess runner) throws Exception {
         List<Run> own = runner.runs(JOB);
-        Run interrupted = own.get(own.size() - 1);
+        Run interrupted = own.getLast();
         require(interrupted.lockedUntil().isBefore(Instant.MAX), "ShedLock has not logged the lock time");
         shops.await(
                 "the job in another process",

@@ -77,7 +77,7 @@ public final class Callers implements AutoCloseable {
     private void send() {
         String note = name + "-" + sent.incrementAndGet();
         long began = System.nanoTime();
-        ledger.propose(new Transfer(FROM, TO, 0, note)).whenComplete((answer, failure) -> {
+        ledger.propose(new Transfer(FROM, TO, 0, note)).whenComplete((_, failure) -> {
             if (failure == null) {
                 acknowledged.add(new Timing(0, note, Kind.COMMAND, began, System.nanoTime()));
             } else {

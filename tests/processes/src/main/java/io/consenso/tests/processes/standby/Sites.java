@@ -149,7 +149,7 @@ public final class Sites extends ProcessCluster<LocalProcess> {
                 return members.change().isEmpty()
                         && names(members.voters()).equals(voters)
                         && names(members.learners()).equals(learners);
-            } catch (ExecutionException e) {
+            } catch (ExecutionException _) {
                 return false;
             }
         });

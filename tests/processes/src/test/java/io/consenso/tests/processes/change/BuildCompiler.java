@@ -64,7 +64,7 @@ final class BuildCompiler extends ForwardingJavaFileManager<JavaFileManager> {
         return new SimpleJavaFileObject(URI.create("memory:///" + name), kind) {
             @Override
             public OutputStream openOutputStream() {
-                return output.computeIfAbsent(name, unused -> new ByteArrayOutputStream());
+                return output.computeIfAbsent(name, _ -> new ByteArrayOutputStream());
             }
         };
     }

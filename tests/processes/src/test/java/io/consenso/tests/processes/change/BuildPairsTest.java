@@ -48,7 +48,7 @@ class BuildPairsTest {
     /** With this seed, no member stops cleanly, so only the log shows that the step is late. */
     @Test
     void aLateStepIsRefusedWithoutASnapshot() {
-        rollOut(named("add an index to a past version carelessly").get(0), 3, 1);
+        rollOut(named("add an index to a past version carelessly").getFirst(), 3, 1);
     }
 
     private static List<Change> named(String pattern) {

@@ -215,7 +215,7 @@ final class Rollout {
             return reply.join().toUtf8();
         }
         awaitReady();
-        String failure = reply.handle((value, thrown) -> String.valueOf(thrown)).getNow("no reply");
+        String failure = reply.handle((_, thrown) -> String.valueOf(thrown)).getNow("no reply");
         throw new AssertionError("all members are ready, but " + what + " fails: " + failure);
     }
 

@@ -74,7 +74,7 @@ class ProcessClusterTest {
         while (!server.isClosed()) {
             try (Socket caller = server.accept()) {
                 caller.getOutputStream().write(1);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The test has ended.
             }
         }

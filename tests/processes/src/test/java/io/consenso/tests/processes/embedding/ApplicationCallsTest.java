@@ -185,7 +185,7 @@ class ApplicationCallsTest {
                 }
             });
             get(CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                    .exceptionally(failure -> null));
+                    .exceptionally(_ -> null));
             assertThat(futures)
                     .filteredOn(CompletableFuture::isCompletedExceptionally)
                     .hasSize(2);
@@ -197,9 +197,9 @@ class ApplicationCallsTest {
             for (int i = 0; i < 1_000 && (i < 5 || !application.calls.contains(name)); i++) {
                 // A thread that waits for a future may run its callbacks.
                 CompletableFuture<Void> done = new CompletableFuture<>();
-                var unused = request.get()
-                        .whenComplete((result, failure) -> application.callback(name))
-                        .whenComplete((result, failure) -> done.complete(null));
+                var _ = request.get()
+                        .whenComplete((_, _) -> application.callback(name))
+                        .whenComplete((_, _) -> done.complete(null));
                 get(done);
             }
         }
@@ -219,7 +219,7 @@ class ApplicationCallsTest {
 
         private byte[] client(InetSocketAddress member) throws Exception {
             NettyOptions options = NettyOptions.client(List.of("localhost:" + member.getPort()))
-                    .resolver(address -> {
+                    .resolver(_ -> {
                         application.call("resolve");
                         return List.of(member);
                     })
@@ -237,7 +237,7 @@ class ApplicationCallsTest {
         /** The next command expires all sessions. */
         private void sessions(Replica replica) throws Exception {
             skippedMillis = TimeUnit.DAYS.toMillis(1);
-            get(replica.propose(COMMAND).exceptionally(sessionHasExpired -> Bytes.EMPTY));
+            get(replica.propose(COMMAND).exceptionally(_ -> Bytes.EMPTY));
             get(replica.propose(COMMAND));
         }
 

@@ -67,7 +67,7 @@ final class Container {
             }
             case LIBRARY -> {
                 // Netty keeps the stack of its first user, both of the executor and of the allocator.
-                var unused = List.of(ImmediateEventExecutor.INSTANCE, ByteBufAllocator.DEFAULT);
+                var _ = List.of(ImmediateEventExecutor.INSTANCE, ByteBufAllocator.DEFAULT);
                 requireCollected(deploy(contents, directory, names));
             }
             case DEPENDENCIES -> {

@@ -70,7 +70,7 @@ final class DirectMemoryLoad {
 
     /** Takes the directory for the data, and the name of the engine with an optional suffix {@code -tls}. */
     public static void main(String[] args) throws Exception {
-        Thread.currentThread().setUncaughtExceptionHandler((thread, thrown) -> {
+        Thread.currentThread().setUncaughtExceptionHandler((_, thrown) -> {
             thrown.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
@@ -79,7 +79,7 @@ final class DirectMemoryLoad {
                 .findAny()
                 .orElseThrow();
         AtomicLong peak = new AtomicLong();
-        var unused = Executors.newSingleThreadScheduledExecutor()
+        var _ = Executors.newSingleThreadScheduledExecutor()
                 .scheduleWithFixedDelay(
                         () -> peak.accumulateAndGet(direct.getTotalCapacity(), Math::max), 0, 5, TimeUnit.MILLISECONDS);
         new DirectMemoryLoad(Path.of(args[0]), args[1]).run();
@@ -107,14 +107,15 @@ final class DirectMemoryLoad {
                 .forEach(CompletableFuture::join);
         members.get(2).node().close();
 
-        Bytes last = proposeRemotely(members.get(0).transport().address());
+        Bytes last = proposeRemotely(members.getFirst().transport().address());
         members.subList(0, 2)
-                .forEach(member -> member.replicas().get(0).checkpoint().join());
+                .forEach(member -> member.replicas().getFirst().checkpoint().join());
         List<Replica> restarted = start("n2").replicas();
         assertThat(restarted.get(0).query(Bytes.EMPTY).join()).isEqualTo(last);
         assertThat(restarted.get(1).query(Bytes.EMPTY).join())
-                .isEqualTo(members.get(0).replicas().get(1).query(Bytes.EMPTY).join());
-        serveSlowReaders(members.get(0).transport(), last);
+                .isEqualTo(
+                        members.getFirst().replicas().get(1).query(Bytes.EMPTY).join());
+        serveSlowReaders(members.getFirst().transport(), last);
     }
 
     private Bytes proposeRemotely(String address) throws IOException {

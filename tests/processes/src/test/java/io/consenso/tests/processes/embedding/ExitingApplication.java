@@ -43,9 +43,9 @@ final class ExitingApplication {
         Replica applying = start(node, "machine", ExitingApplication::exit);
         Replica writing = start(node, "snapshot", () -> {});
         writing.propose(Bytes.EMPTY).get();
-        var unusedSnapshot = writing.checkpoint();
-        var unusedFailure = halting.propose(Bytes.EMPTY);
-        var unusedReply = applying.propose(Bytes.EMPTY);
+        var _ = writing.checkpoint();
+        var _ = halting.propose(Bytes.EMPTY);
+        var _ = applying.propose(Bytes.EMPTY);
         new CountDownLatch(1).await();
     }
 
@@ -93,7 +93,7 @@ final class ExitingApplication {
 
         @Override
         public Snapshot snapshot() {
-            return out -> exit();
+            return _ -> exit();
         }
 
         @Override

@@ -42,7 +42,7 @@ final class SmallStacks implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        return out -> {};
+        return _ -> {};
     }
 
     @Override
@@ -118,10 +118,10 @@ final class SmallStacks implements StateMachine {
     private static void overflow(GroupCalls calls) {
         try {
             overflow(calls);
-        } catch (StackOverflowError | InternalError e) {
+        } catch (StackOverflowError | InternalError _) {
             // The JDK wraps an overflow that strikes while it links a lambda.
             calls.query(Bytes.EMPTY, ReadMode.LINEARIZABLE).cancel(false);
-            var unused = calls.propose(Bytes.EMPTY);
+            var _ = calls.propose(Bytes.EMPTY);
         }
     }
 
@@ -131,7 +131,7 @@ final class SmallStacks implements StateMachine {
         int greatest;
         try {
             greatest = partway(depth + 1, action);
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             return depth;
         }
         if (depth == greatest / 3) {

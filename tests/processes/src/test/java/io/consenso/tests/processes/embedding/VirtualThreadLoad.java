@@ -88,9 +88,8 @@ final class VirtualThreadLoad {
 
     private int run() throws Exception {
         group.replicas()
-                .forEach(replica -> replica.node()
-                        .transport()
-                        .subscribe(OWN_FRAMES, (from, frame) -> framesReceived.incrementAndGet()));
+                .forEach(replica ->
+                        replica.node().transport().subscribe(OWN_FRAMES, (_, _) -> framesReceived.incrementAndGet()));
         List<Future<?>> callers = IntStream.range(0, CALLERS)
                 .<Future<?>>mapToObj(first -> virtual.submit(() -> callFrom(first)))
                 .toList();
@@ -142,7 +141,7 @@ final class VirtualThreadLoad {
     private void callFrom(int first) {
         for (int i = first; !isOver; i++) {
             room.acquireUninterruptibly();
-            var unused = call(i, group.replicas().get(i % 3)).whenComplete((reply, failure) -> {
+            var _ = call(i, group.replicas().get(i % 3)).whenComplete((_, failure) -> {
                 if (failure != null) {
                     failures.add(failure);
                 }
@@ -177,7 +176,7 @@ final class VirtualThreadLoad {
 
     /** The call must end. It may fail, because a busy machine can cause an election. */
     private static CompletableFuture<?> askLeader(Replica replica) {
-        return replica.admin().members().handle((members, failure) -> true);
+        return replica.admin().members().handle((_, _) -> true);
     }
 
     private CompletableFuture<?> inBatch(Replica replica) {

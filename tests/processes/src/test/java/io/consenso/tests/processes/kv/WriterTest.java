@@ -135,7 +135,7 @@ class WriterTest {
     @Test
     void aRefusedTokenCannotStandForOneOfUnknownOutcome() throws InterruptedException {
         store.afterAppend = new JedisDataException("TRYAGAIN full");
-        store.reads = value -> null;
+        store.reads = _ -> null;
         steps(1);
         store.beforeWrite = new JedisDataException("UNKNOWN late");
         steps(1);
@@ -151,14 +151,14 @@ class WriterTest {
 
     @Test
     void aStaleReadIsFound() throws InterruptedException {
-        store.reads = value -> null;
+        store.reads = _ -> null;
         steps(1);
         assertFails(NOT_LINEARIZABLE);
     }
 
     @Test
     void aReadOfOtherTokensIsFoundAlthoughTheEndIsRight() throws InterruptedException {
-        store.reads = value -> "0000077;";
+        store.reads = _ -> "0000077;";
         steps(1);
         assertFails("has changed");
     }
@@ -189,7 +189,7 @@ class WriterTest {
 
     @Test
     void aReadHasNoUnknownOutcome() {
-        store.reads = value -> {
+        store.reads = _ -> {
             throw new JedisDataException("UNKNOWN late");
         };
         assertStepFails("UNKNOWN late");
@@ -198,8 +198,8 @@ class WriterTest {
     @Test
     void anErrorThatAllowsNoRetryEndsTheWriterAndFailsTheCheck() {
         store.beforeWrite = new JedisDataException("ERR broken");
-        try (Load load = new Load((what, condition) -> condition.get(), audit)) {
-            load.start(1, Duration.ZERO, number -> writer).awaitStopped();
+        try (Load load = new Load((_, condition) -> condition.get(), audit)) {
+            load.start(1, Duration.ZERO, _ -> writer).awaitStopped();
             assertThatIllegalStateException()
                     .isThrownBy(() -> load.awaitMore(1))
                     .withMessageContaining("ERR broken");

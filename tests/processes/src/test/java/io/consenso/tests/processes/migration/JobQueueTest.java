@@ -153,7 +153,7 @@ class JobQueueTest {
                 JobQueue.SCHEMA,
                 random -> random.nextBoolean() ? new Submit("mail", "hello", random.nextInt(2)) : new Take("mail"));
         Trial.ofUpgrade(Raft.engine(), RELEASED, NEW.withWorkload(early))
-                .workload(Workload.commands(ReleasedJobQueue.SCHEMA, random -> new Add("mail", "hello")))
+                .workload(Workload.commands(ReleasedJobQueue.SCHEMA, _ -> new Add("mail", "hello")))
                 .run(4);
     }
 }

@@ -95,7 +95,7 @@ class ManifestComparisonTest {
     void aChangeHasItsCondition(StateManifest stored, StateManifest declared, String expected) {
         List<String> found = Stream.concat(
                         ManifestComparison.compare(stored, declared).stream(),
-                        ManifestComparison.compareSteps(stored, declared, 2, (to, table) -> true).stream())
+                        ManifestComparison.compareSteps(stored, declared, 2, (_, _) -> true).stream())
                 .map(difference -> difference.subject() + " " + difference.condition())
                 .toList();
 

@@ -96,7 +96,7 @@ class ManifestRulesTest {
 
     private final class Machine extends RocksStateMachine<Bytes, Bytes, Long, Bytes> {
         private final List<MigrationStep> steps;
-        private Consumer<Tables> script = tables -> {};
+        private Consumer<Tables> script = _ -> {};
 
         Machine(Table<?, ?> table, MigrationStep... steps) {
             this(List.of(table), List.of(), steps);
@@ -171,15 +171,15 @@ class ManifestRulesTest {
     }
 
     private static MigrationStep multiply(int version, long factor) {
-        return convert(version, A, A, (id, value) -> value * factor);
+        return convert(version, A, A, (_, value) -> value * factor);
     }
 
     private static Table<Long, Cents> inCents(int version) {
         return EUROS.convertedIn(
                 version,
                 Jackson2Codec.of(Cents.class),
-                (id, old) -> new Cents(old.euros() * 100),
-                (id, row) -> new Euros(row.cents() / 100));
+                (_, old) -> new Cents(old.euros() * 100),
+                (_, row) -> new Euros(row.cents() / 100));
     }
 
     private Machine both(MigrationStep... steps) {
@@ -209,9 +209,9 @@ class ManifestRulesTest {
 
     @Test
     void aFormerCodecIsNotTriedOnConvertedRows() throws IOException {
-        Codec<Integer> counting = Codec.of(n -> new byte[1], bytes -> DECODED.incrementAndGet());
+        Codec<Integer> counting = Codec.of(_ -> new byte[1], _ -> DECODED.incrementAndGet());
         Table<Long, Integer> old = Table.of("a", Codec.LONG, counting);
-        Machine machine = new Machine(A, convert(2, old, A, (id, n) -> 7L))
+        Machine machine = new Machine(A, convert(2, old, A, (_, _) -> 7L))
                 .startWith(old, 0)
                 .migrate(2);
         DECODED.set(0);
@@ -244,7 +244,7 @@ class ManifestRulesTest {
         var lastIndex = CENTS.index("i", int.class, row -> row.cents() / 100);
         new Machine(List.of(CENTS), List.of(lastIndex)).after(next).assertHas(CENTS, new Cents(100));
         Table<Long, Long> third =
-                CENTS.convertedIn(3, Codec.LONG, (id, old) -> (long) old.cents(), (id, n) -> new Cents(n.intValue()));
+                CENTS.convertedIn(3, Codec.LONG, (_, old) -> (long) old.cents(), (_, n) -> new Cents(n.intValue()));
         new Machine(third).after(next).migrate(3).assertHas(third, 100L);
         assertThatThrownBy(() -> new Machine(inCents(3)).after(next)).hasMessageContaining("'cents'");
     }
@@ -277,8 +277,8 @@ class ManifestRulesTest {
 
     @Test
     void aNewTableThatCannotReadAMissingOneIsNoRename() throws IOException {
-        Table<Long, Long> small = Table.of("a", Codec.LONG, Codec.<Long>of(n -> new byte[1], bytes -> 0L));
-        Codec<Long> wide = Codec.of(n -> new byte[8], bytes -> Bytes.wrap(bytes).toLong());
+        Table<Long, Long> small = Table.of("a", Codec.LONG, Codec.<Long>of(_ -> new byte[1], _ -> 0L));
+        Codec<Long> wide = Codec.of(_ -> new byte[8], bytes -> Bytes.wrap(bytes).toLong());
         Machine first = new Machine(small).startWith(small, 0L);
 
         first.after(new Machine(Table.of("b", Codec.LONG, wide)).after(first)).assertHas(small, 0L);
@@ -297,7 +297,7 @@ class ManifestRulesTest {
 
     @Test
     void theEndOfAMigrationDoesNotJudgeRows() throws IOException {
-        MigrationStep step = fill(2, CENTS, B, (id, row) -> Map.of(id, 0L));
+        MigrationStep step = fill(2, CENTS, B, (id, _) -> Map.of(id, 0L));
         Machine machine = new Machine(List.of(EUROS, B), List.of(), step).startWith(CENTS, new Cents(1));
 
         machine.migrate(2).assertHas(CENTS, new Cents(1));
@@ -311,7 +311,7 @@ class ManifestRulesTest {
         new Machine(declared)
                 .after(new Machine(stored).startWith(stored, value))
                 .run(tables -> found.add(tables.get(declared, 1L).orElseThrow()));
-        return found.get(0);
+        return found.getFirst();
     }
 
     @Test
@@ -393,7 +393,7 @@ class ManifestRulesTest {
     void theFormatIsPinned() throws IOException {
         Table<Color, Item> items = Table.of("items", Color.class, Jackson2Codec.of(Item.class));
         Table<String, Bytes> blobs = Table.of("blobs", Codec.UTF8, Codec.BYTES);
-        var index = A.index("i", Color.class, value -> Color.RED);
+        var index = A.index("i", Color.class, _ -> Color.RED);
         Machine first = new Machine(List.of(A, blobs), List.of(index)).startWith(A, 1L);
         Machine next = new Machine(List.of(A, items), List.of(index), multiply(2, 100), UNRELATED).after(first);
         next.run(tables -> {

@@ -168,17 +168,17 @@ class ManifestTest {
         MigrationStep early = MigrationStep.drop(2, Table.of("gone", Codec.LONG, Codec.LONG));
         followAdvice(
                 () -> priced(early),
-                () -> priced(early, MigrationStep.convert(2, PRICES, PRICES, (id, euros) -> 100 * euros)),
+                () -> priced(early, MigrationStep.convert(2, PRICES, PRICES, (_, euros) -> 100 * euros)),
                 "declare the step for a version above 2",
-                () -> priced(early, MigrationStep.convert(3, PRICES, PRICES, (id, euros) -> 100 * euros)));
+                () -> priced(early, MigrationStep.convert(3, PRICES, PRICES, (_, euros) -> 100 * euros)));
     }
 
     @Test
     void aRenumberedStepNeedsItsFormerVersion() {
-        Supplier<Machine<?, ?>> first = () -> priced(MigrationStep.convert(2, PRICES, PRICES, (id, n) -> 100 * n));
+        Supplier<Machine<?, ?>> first = () -> priced(MigrationStep.convert(2, PRICES, PRICES, (_, n) -> 100 * n));
         followAdvice(
                 first,
-                () -> priced(MigrationStep.convert(3, PRICES, PRICES, (id, n) -> 100 * n)),
+                () -> priced(MigrationStep.convert(3, PRICES, PRICES, (_, n) -> 100 * n)),
                 "keep the step in its former version",
                 first);
     }
@@ -188,7 +188,7 @@ class ManifestTest {
         Codec<Plain> plain = Jackson2Codec.of(Plain.class);
         Codec<Other> other = Jackson2Codec.of(Other.class);
         Table<Long, Other> table = Table.of("t", Codec.LONG, plain)
-                .convertedIn(3, other, (id, old) -> new Other(old.id()), (id, row) -> new Plain(row.number()));
+                .convertedIn(3, other, (_, old) -> new Other(old.id()), (_, row) -> new Plain(row.number()));
         followAdvice(
                 () -> valued(plain, Plain::new),
                 () -> valued(other, Other::new),
@@ -209,9 +209,9 @@ class ManifestTest {
     @Test
     void aCustomCodecMustReadWhatTheFormerOneCouldRead() throws IOException {
         Codec<Long> oneWay =
-                Codec.of(number -> new byte[1], bytes -> Bytes.wrap(bytes).toLong());
+                Codec.of(_ -> new byte[1], bytes -> Bytes.wrap(bytes).toLong());
         Machine<?, ?> machine = valued(oneWay, id -> id);
-        Path readable = captured(valued(Codec.<Long>of(number -> new byte[1], bytes -> 0L), id -> id));
+        Path readable = captured(valued(Codec.<Long>of(_ -> new byte[1], _ -> 0L), id -> id));
 
         machine.open(captured(machine));
         assertThatThrownBy(() -> machine.open(readable)).hasMessageContaining("cannot read the stored values");
@@ -242,7 +242,7 @@ class ManifestTest {
     }
 
     private static Codec<Long> failing(Runnable beforeDecoding) {
-        return Codec.of(number -> new byte[1], bytes -> {
+        return Codec.of(_ -> new byte[1], _ -> {
             beforeDecoding.run();
             return 0L;
         });
@@ -312,7 +312,7 @@ class ManifestTest {
                 simulation.run(Duration.ofSeconds(5));
             };
             try {
-                PeerId member = cluster.options(peer -> options.build()).start().awaitLeader(SOON);
+                PeerId member = cluster.options(_ -> options.build()).start().awaitLeader(SOON);
                 simulation.run(Duration.ofSeconds(5));
                 cluster.await(cluster.propose(member, Bytes.EMPTY), SOON);
                 cluster.await(cluster.checkpoint(member), SOON);

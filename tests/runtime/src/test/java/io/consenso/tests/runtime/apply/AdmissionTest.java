@@ -101,7 +101,7 @@ class AdmissionTest extends ClusterTest<StateMachine> {
     void membersAndClientsAreRefusedAndTheLogStaysClean() {
         PeerId leader = start(3, 1);
         long count = 0;
-        for (PeerId peer : List.of(leader, others(leader).get(0), REMOTE)) {
+        for (PeerId peer : List.of(leader, others(leader).getFirst(), REMOTE)) {
             BAD.forEach(command -> assertRefused(submit(peer, command)));
             assertThat(await(submit(peer, "good"))).isEqualTo(++count);
         }
@@ -113,7 +113,7 @@ class AdmissionTest extends ClusterTest<StateMachine> {
     @Test
     void aCommandIsDecodedOnceBeforeItIsApplied() {
         PeerId leader = start(3, 1);
-        for (PeerId peer : List.of(leader, others(leader).get(0), REMOTE)) {
+        for (PeerId peer : List.of(leader, others(leader).getFirst(), REMOTE)) {
             decoded = 0;
             await(submit(peer, "good"));
             run(1_000);
@@ -179,7 +179,7 @@ class AdmissionTest extends ClusterTest<StateMachine> {
         CompletableFuture<Bytes> next = submit(REMOTE, "good");
         run(4_000);
 
-        assertThat(await(send(others(leader).get(0), "good"))).isEqualTo(2);
+        assertThat(await(send(others(leader).getFirst(), "good"))).isEqualTo(2);
         assertThat(List.of(await(slow), await(next))).containsExactly(3L, 4L);
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
     }
@@ -194,7 +194,7 @@ class AdmissionTest extends ClusterTest<StateMachine> {
                 onSlow = () -> {};
                 node(leader).takes(Duration.ofHours(1));
             };
-            var unused = submit(REMOTE, "slow");
+            var _ = submit(REMOTE, "slow");
             run(16_000);
 
             assertThat(await(submit(REMOTE, "good"))).isGreaterThan(1);

@@ -57,7 +57,7 @@ class ChangeFeedTest extends NotesTest {
 
     private Recorder subscribe(PeerId peer, EventPosition from, long demand) {
         Recorder recorder = new Recorder();
-        var unused = typed(peer, group -> {
+        var _ = typed(peer, group -> {
             group.events(from).subscribe(recorder);
             return CompletableFuture.completedFuture(true);
         });
@@ -72,7 +72,7 @@ class ChangeFeedTest extends NotesTest {
     }
 
     private PeerId reader(boolean isRemote, PeerId leader) {
-        return isRemote ? REMOTE : others(leader).get(0);
+        return isRemote ? REMOTE : others(leader).getFirst();
     }
 
     @ParameterizedTest
@@ -84,7 +84,7 @@ class ChangeFeedTest extends NotesTest {
         note(leader, 5, 10);
         assertThatThrownBy(() -> execute(leader, "fail note discarded")).hasMessage("as asked");
         simulation.network().isolate(leader);
-        note(others(leader).get(0), 10, 15);
+        note(others(leader).getFirst(), 10, 15);
         run(5_000);
         assertThat(recorder.texts()).isEqualTo(numbers(0, 15));
         assertThat(recorder.failure).isNull();
@@ -163,7 +163,7 @@ class ChangeFeedTest extends NotesTest {
     void aSnapshotBringsTheEventsThatAReplicaHasMissed() {
         options.trailingEntries(0);
         PeerId leader = start(3, 1);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         note(leader, 0, 3);
         Recorder recorder = subscribe(behind, EventPosition.FIRST, 100);
         simulation.network().isolate(behind);
@@ -201,7 +201,7 @@ class ChangeFeedTest extends NotesTest {
         clientOptions = clientOptions.withPendingMax(4, 1 << 20);
         PeerId leader = start(3, 1);
         List<Recorder> recorders = IntStream.range(0, 12)
-                .mapToObj(i -> subscribe(REMOTE, EventPosition.FIRST, 1))
+                .mapToObj(_ -> subscribe(REMOTE, EventPosition.FIRST, 1))
                 .toList();
 
         CompletableFuture<String> size = typed(REMOTE, group -> group.query("size"));
@@ -216,7 +216,7 @@ class ChangeFeedTest extends NotesTest {
     @Test
     void aSubscriberLearnsWhyItsReplicaHasHalted() {
         PeerId leader = start(3, 1);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         Recorder waiting = subscribe(follower, EventPosition.FIRST, 10);
 
         node(follower).disk().failNextWrite(new IOException("expected by the test"));

@@ -45,7 +45,7 @@ class ChangedJdkTest extends NotesTest {
                 })
                 .start();
         leader = cluster.awaitLeader(SOON);
-        odd = others(leader).get(0);
+        odd = others(leader).getFirst();
         note(leader, 0, 20);
         run(1_500);
     }
@@ -63,7 +63,7 @@ class ChangedJdkTest extends NotesTest {
     }
 
     private String reasonAfterWrongReply() {
-        cluster.machine(odd).notes.remove(0);
+        cluster.machine(odd).notes.removeFirst();
         note(leader, 0, 40);
         return haltReason();
     }

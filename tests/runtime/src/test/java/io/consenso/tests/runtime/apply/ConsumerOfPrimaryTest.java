@@ -54,7 +54,7 @@ class ConsumerOfPrimaryTest extends ClusterTest<PrimaryStateMachine> {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -72,7 +72,7 @@ class ConsumerOfPrimaryTest extends ClusterTest<PrimaryStateMachine> {
     @Test
     void aBackupTakesOverFromAPrimaryThatHangs() {
         PeerId leader = start(3, 1);
-        PeerId backup = others(leader).get(0);
+        PeerId backup = others(leader).getFirst();
         List<String> events = new ArrayList<>();
         for (PeerId peer : cluster.peers()) {
             var replica = cluster.replica(peer).orElseThrow();
@@ -81,7 +81,7 @@ class ConsumerOfPrimaryTest extends ClusterTest<PrimaryStateMachine> {
                             "outbox", event -> events.add(event.value().toUtf8())));
         }
         run(500);
-        var unused = send(leader, "hangs on " + leader);
+        var _ = send(leader, "hangs on " + leader);
         run(9_000);
         assertThat(cluster.leader()).contains(leader);
         cluster.await(send(backup, "next"), Duration.ofSeconds(3));

@@ -30,7 +30,7 @@ class ConsumerPositionsTest {
     }
 
     private long storedIndex() {
-        return positions.reports().get(0).getHandled().getIndex();
+        return positions.reports().getFirst().getHandled().getIndex();
     }
 
     @Test

@@ -41,7 +41,7 @@ class DivergenceTest extends NotesTest {
         cluster.listener(peer -> new ReplicaListener() {
                     @Override
                     public void onDivergence(Divergence divergence) {
-                        told.computeIfAbsent(peer, key -> new ArrayList<>()).add(divergence);
+                        told.computeIfAbsent(peer, _ -> new ArrayList<>()).add(divergence);
                     }
                 })
                 .start();
@@ -53,10 +53,10 @@ class DivergenceTest extends NotesTest {
 
     /** Lets the next reply of this member differ. Returns the entry of that reply. */
     private long corrupt(PeerId odd, PeerId leader) {
-        cluster.machine(odd).notes.remove(0);
+        cluster.machine(odd).notes.removeFirst();
         execute(leader, "size");
         long index = cluster.status(leader).appliedIndex();
-        note(odd.equals(leader) ? others(odd).get(0) : leader, 20, 60);
+        note(odd.equals(leader) ? others(odd).getFirst() : leader, 20, 60);
         run(3_000);
         return index;
     }
@@ -65,14 +65,14 @@ class DivergenceTest extends NotesTest {
     @ValueSource(booleans = {false, true})
     void theOddReplicaIsNamedWithItsFirstWrongEntryAndHalts(boolean isLeader) {
         PeerId leader = startListening(3);
-        PeerId odd = isLeader ? leader : others(leader).get(0);
+        PeerId odd = isLeader ? leader : others(leader).getFirst();
         Divergence expected = new Divergence(odd, corrupt(odd, leader), true, true, false);
         assertThat(cluster.halted()).containsOnlyKeys(odd);
         assertThat(cluster.halted().get(odd)).hasMessageContaining(expected.toString());
         for (PeerId peer : cluster.peers()) {
             assertThat(told.get(peer)).as("%s", peer).containsExactly(expected);
         }
-        PeerId other = others(odd).get(0);
+        PeerId other = others(odd).getFirst();
         Client client = client();
         assertThat(cluster.await(node(REMOTE).call(() -> client.admin().divergences(other)), SOON))
                 .containsExactly(expected);
@@ -81,7 +81,7 @@ class DivergenceTest extends NotesTest {
     @Test
     void aRebuiltReplicaIsNoLongerNamed() {
         PeerId leader = startListening(3);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         corrupt(odd, leader);
         cluster.loseDisk(odd);
         run(1_000);
@@ -100,7 +100,7 @@ class DivergenceTest extends NotesTest {
     void aRestartFromAWrongSnapshotDoesNotHideTheDifference() {
         options.haltOnDivergence(false);
         PeerId leader = startListening(3);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         corrupt(odd, leader);
         assertThat(cluster.halted()).isEmpty();
         checkpoint(odd);
@@ -142,9 +142,9 @@ class DivergenceTest extends NotesTest {
         PeerId leader = startListening(3);
         List<StateDigest> equal = check();
         assertThat(equal)
-                .containsOnly(equal.get(0))
+                .containsOnly(equal.getFirst())
                 .allMatch(digest -> digest.value().isPresent());
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         cluster.machine(odd).notes.set(0, "other@1");
         note(leader, 20, 25);
         run(2_000);
@@ -175,7 +175,7 @@ class DivergenceTest extends NotesTest {
     @Test
     void aMemberWhoseSnapshotIsAtTheEntryOfACheckSaysSo() {
         PeerId leader = startListening(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         check();
         long index = checkpoint(follower).index();
         cluster.crash(follower);
@@ -192,7 +192,7 @@ class DivergenceTest extends NotesTest {
     void aCancelledCheckHasNoDigestAlthoughTheStateIgnoresErrors() {
         options.trailingEntries(0);
         PeerId leader = startListening(3);
-        PeerId slow = others(leader).get(0);
+        PeerId slow = others(leader).getFirst();
         for (PeerId peer : cluster.peers()) {
             cluster.machine(peer).viewWriter = Optional.of(out -> {
                 node(peer).takes(Duration.ofSeconds(peer.equals(slow) ? 10 : 0));
@@ -216,7 +216,7 @@ class DivergenceTest extends NotesTest {
         cluster.witnesses(cluster.peer(3)).start();
         cluster.awaitLeader(SOON);
         List<PeerId> reporters = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, _, _, frame) -> {
             if (Envelope.Kind.DIGESTS.isOf(frame)) {
                 reporters.add(from);
             }

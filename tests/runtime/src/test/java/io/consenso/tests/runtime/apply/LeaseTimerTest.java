@@ -112,7 +112,7 @@ class LeaseTimerTest extends NotesTest {
             for (; cluster.machine(leader).texts().isEmpty(); ledMillis += 2_000) {
                 assertThat(ledMillis).isLessThan(isBusy ? 20_000 : 52_000);
                 // The next leader has the lease from a snapshot, and the others from their logs.
-                PeerId next = others(leader).get(0);
+                PeerId next = others(leader).getFirst();
                 checkpoint(next);
                 cluster.crash(next);
                 cluster.restart(next);
@@ -136,7 +136,7 @@ class LeaseTimerTest extends NotesTest {
         PeerId leader = startWithLeases(3);
         execute(leader, "lease 1000000 a note a");
         run(1_000);
-        PeerId next = others(leader).get(0);
+        PeerId next = others(leader).getFirst();
         cluster.await(cluster.transferLeadership(leader, next), SOON);
         run(30_000);
         long committed = cluster.status(next).commitIndex();
@@ -196,7 +196,7 @@ class LeaseTimerTest extends NotesTest {
     @Test
     void aMemberThatRestoresASnapshotFiresInTheSameEntry() {
         PeerId leader = startWithLeases(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         execute(leader, "lease 6000 a note a");
         run(2_000);
         execute(leader, "lease 3000 b note b");
@@ -220,7 +220,7 @@ class LeaseTimerTest extends NotesTest {
         others(leader).forEach(cluster::crash);
         run(20_000);
         simulation.network().heal();
-        cluster.restart(others(leader).get(0));
+        cluster.restart(others(leader).getFirst());
         assertFiresAfter(5_000, cluster.awaitLeader(SOON), "a");
     }
 
@@ -244,7 +244,7 @@ class LeaseTimerTest extends NotesTest {
     @Test
     void replicasThatSetDifferentLeasesDiffer() {
         PeerId leader = startWithLeases(3);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         cluster.machine(odd).leaseExtraMillis = 1;
         execute(leader, "lease 60000 a note a");
         run(3_000);
@@ -271,7 +271,7 @@ class LeaseTimerTest extends NotesTest {
     void theFirstCommandOfANewGroupMaySetOneThoughAFounderHasJustFailed() {
         for (long seed = 1; seed <= 3; seed++) {
             PeerId leader = start(3, seed);
-            cluster.crash(others(leader).get(0));
+            cluster.crash(others(leader).getFirst());
             execute(leader, "lease 1000 a note a");
             assertFiresAfter(1_000, leader, "a");
         }
@@ -293,7 +293,7 @@ class LeaseTimerTest extends NotesTest {
         execute(leader, "note next");
         Log log = node(leader).storage().log(GROUP);
         return EntryCodec.leaseStampBytes(log.entries(log.lastIndex(), Long.MAX_VALUE, Long.MAX_VALUE)
-                .get(0)
+                .getFirst()
                 .payload());
     }
 

@@ -41,7 +41,7 @@ class NamedConsumerTest extends NotesTest {
     private final List<Call> handled = new ArrayList<>();
 
     /** Runs before an event counts as handled. */
-    private BiConsumer<PeerId, String> before = (peer, text) -> {};
+    private BiConsumer<PeerId, String> before = (_, _) -> {};
 
     private boolean acceptsLoss;
 
@@ -120,7 +120,7 @@ class NamedConsumerTest extends NotesTest {
 
     private void remove(PeerId via, String name) {
         var admin = via.equals(REMOTE) ? client().admin() : replica(via).admin();
-        cluster.await(node(via).call(() -> admin.removeConsumer(name).thenApply(done -> true)), SOON);
+        cluster.await(node(via).call(() -> admin.removeConsumer(name).thenApply(_ -> true)), SOON);
     }
 
     @Test
@@ -130,7 +130,7 @@ class NamedConsumerTest extends NotesTest {
         run(300);
         assertThat(eventsOn(leader)).hasSize(5);
         node(leader).crash();
-        note(others(leader).get(0), 5, 10);
+        note(others(leader).getFirst(), 5, 10);
         run(300);
         assertThat(texts()).isEqualTo(numbers(0, 10));
         assertThat(others(leader))
@@ -143,7 +143,7 @@ class NamedConsumerTest extends NotesTest {
         note(leader, 0, 2);
         execute(leader, "in 2000 a note 2");
         run(1_000);
-        var unused = cluster.call(
+        var _ = cluster.call(
                 leader,
                 replica -> replica.propose(Bytes.ofUtf8("cancel none"))
                         .thenRun(() -> node(leader).takes(Duration.ofSeconds(20))));
@@ -172,7 +172,7 @@ class NamedConsumerTest extends NotesTest {
         noteAtOnce(leader, 0, 5);
         runUntil(() -> handled.size() == 5);
         node(leader).run(replica(leader)::close);
-        note(others(leader).get(0), 5, 7);
+        note(others(leader).getFirst(), 5, 7);
         run(300);
         assertThat(texts()).isEqualTo(numbers(0, 7));
     }
@@ -189,7 +189,7 @@ class NamedConsumerTest extends NotesTest {
         };
         consumeEverywhere();
         runUntil(() -> texts().contains("599"));
-        PeerId next = handled.get(handled.size() - 1).peer();
+        PeerId next = handled.getLast().peer();
         simulation.network().heal();
         run(2_000);
         assertThat(eventsOn(next).stream().map(FeedEvent::value)).isEqualTo(numbers(0, 600));
@@ -213,7 +213,7 @@ class NamedConsumerTest extends NotesTest {
         assertThat(advice(leader)).contains("outbox has been in its handler");
         assertThat(replica(leader).health().isReady()).isTrue();
 
-        cluster.await(cluster.transferLeadership(leader, others(leader).get(0)), SOON);
+        cluster.await(cluster.transferLeadership(leader, others(leader).getFirst()), SOON);
         run(4_000);
         assertThat(texts()).containsExactly("0", "1", "2", "3", "4", "5", "2");
     }
@@ -222,7 +222,7 @@ class NamedConsumerTest extends NotesTest {
     void aHandlerThatThrowsGetsTheEventAgainWithGrowingPauses() {
         PeerId leader = startConsuming(3);
         AtomicInteger attempts = new AtomicInteger();
-        before = (peer, text) -> {
+        before = (_, text) -> {
             if (text.equals("1") && attempts.incrementAndGet() <= 6) {
                 throw new AssertionError("the webhook is down");
             }
@@ -244,7 +244,7 @@ class NamedConsumerTest extends NotesTest {
     /** Emits the events 0 to 3, of which 1 and 2 always fail. */
     private PeerId startStuck() {
         PeerId leader = startConsuming(3);
-        before = (peer, text) -> assertThat(text).isNotIn("1", "2");
+        before = (_, text) -> assertThat(text).isNotIn("1", "2");
         noteAtOnce(leader, 0, 4);
         run(1_000);
         return leader;
@@ -256,7 +256,7 @@ class NamedConsumerTest extends NotesTest {
 
     private CompletableFuture<Boolean> skip(PeerId via, EventPosition event) {
         var admin = via.equals(REMOTE) ? client().admin() : replica(via).admin();
-        return node(via).call(() -> admin.skipEvent(NAME, event).thenApply(done -> true));
+        return node(via).call(() -> admin.skipEvent(NAME, event).thenApply(_ -> true));
     }
 
     private void assertFails(CompletableFuture<?> call, Class<? extends ConsensusException> type) {
@@ -271,7 +271,7 @@ class NamedConsumerTest extends NotesTest {
         EventPosition foreign = new EventPosition(Optional.of(new GroupIdentity(7, 0)), first.index(), first.ordinal());
         assertFails(skip(leader, foreign), ConsensusException.ChangeRefused.class);
         try (Warnings warnings = new Warnings()) {
-            cluster.await(skip(others(leader).get(0), first), SOON);
+            cluster.await(skip(others(leader).getFirst(), first), SOON);
             assertThat(warnings.take()).anyMatch(line -> line.contains("skips the event " + first));
         }
         node(leader).crash();
@@ -292,7 +292,7 @@ class NamedConsumerTest extends NotesTest {
         run(60_000);
         cluster.await(skip(REMOTE, failing(cluster.awaitLeader(SOON))), SOON);
         restartAll();
-        before = (peer, text) -> {};
+        before = (_, _) -> {};
         consumeEverywhere();
         run(10_000);
         assertThat(texts()).containsExactly("0", "2", "3");
@@ -307,7 +307,7 @@ class NamedConsumerTest extends NotesTest {
                 .allMatch(CompletableFuture::isDone)
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
                 .hasSize(1);
-        before = (peer, text) -> {};
+        before = (_, _) -> {};
         run(3_000);
         assertThat(texts()).containsExactly("0", "2", "3");
     }
@@ -327,14 +327,14 @@ class NamedConsumerTest extends NotesTest {
             }
         };
         runUntil(() -> !calls.isEmpty());
-        assertFails(calls.get(0), ConsensusException.ChangeRefused.class);
+        assertFails(calls.getFirst(), ConsensusException.ChangeRefused.class);
         assertThat(texts()).isEqualTo(numbers(0, 4));
     }
 
     @Test
     void aSkipOnALeaderThatIsCutOffDeliversNothingAndCanBeRepeated() {
         PeerId leader = startStuck();
-        before = (peer, text) -> assertThat(text).isNotEqualTo("1");
+        before = (_, text) -> assertThat(text).isNotEqualTo("1");
         EventPosition first = failing(leader);
         simulation.network().isolate(leader);
         assertFails(skip(leader, first), ConsensusException.OutcomeUnknown.class);
@@ -364,7 +364,7 @@ class NamedConsumerTest extends NotesTest {
         PeerId leader = startConsuming(1);
         note(leader, 0, 3);
         run(300);
-        var unused = checkpoint(leader);
+        var _ = checkpoint(leader);
         note(restartAll(), 3, 5);
         var backup = new ByteArrayOutputStream();
         var admin = client().admin();
@@ -451,7 +451,7 @@ class NamedConsumerTest extends NotesTest {
         options.feedBytesMax(2_048);
         PeerId leader = start(3, 1);
         note(leader, 0, older);
-        before = (peer, text) -> {
+        before = (peer, _) -> {
             simulation.network().isolate(leader);
             if (peer.equals(leader) && !handled.isEmpty()) {
                 throw new IllegalStateException("the webhook is down");
@@ -459,7 +459,7 @@ class NamedConsumerTest extends NotesTest {
         };
         consume(leader, NAME, new Handler(leader));
         runUntil(() -> !handled.isEmpty());
-        note(others(leader).get(0), older, older + 150);
+        note(others(leader).getFirst(), older, older + 150);
         others(leader).forEach(peer -> consume(peer, NAME, new Handler(peer)));
         run(1_000);
         assertThat(texts()).hasSize(1);
@@ -469,11 +469,11 @@ class NamedConsumerTest extends NotesTest {
     @Test
     void onlyARetiredConsumerCanBeRemoved() {
         PeerId first = startConsuming(3);
-        assertThatThrownBy(() -> remove(others(first).get(0), NAME))
+        assertThatThrownBy(() -> remove(others(first).getFirst(), NAME))
                 .isInstanceOf(ConsensusException.ChangeRefused.class)
                 .hasMessageContaining("runs on " + first);
         PeerId leader = restartAll();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         note(leader, 0, 2);
         assertThat(advice(leader)).contains("outbox has waiting events");
         assertThatThrownBy(() -> remove(follower, "outbx")).hasMessageContaining("only [outbox]");
@@ -486,7 +486,7 @@ class NamedConsumerTest extends NotesTest {
     @Test
     void aConsumerWaitsWhileTheGroupHasTooMany() {
         PeerId first = start(1, 1);
-        IntStream.range(0, 64).forEach(i -> consume(first, "old" + i, event -> {}));
+        IntStream.range(0, 64).forEach(i -> consume(first, "old" + i, _ -> {}));
         assertThatThrownBy(this::consumeEverywhere).hasMessageContaining("already has 64");
         note(first, 0, 1);
         run(500);
@@ -502,11 +502,10 @@ class NamedConsumerTest extends NotesTest {
     void refusesCallsThatCannotWork() {
         PeerId leader = startConsuming(1);
         assertThatThrownBy(this::consumeEverywhere).hasMessageContaining("already has the consumer outbox");
-        assertThatThrownBy(() -> consume(leader, "out box", event -> {})).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> client().consume(NAME, event -> {}))
-                .isInstanceOf(ConsensusException.NotSupported.class);
+        assertThatThrownBy(() -> consume(leader, "out box", _ -> {})).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> client().consume(NAME, _ -> {})).isInstanceOf(ConsensusException.NotSupported.class);
         node(leader).run(replica(leader)::close);
-        assertThatThrownBy(() -> consume(leader, "late", event -> {})).isInstanceOf(ConsensusException.Halted.class);
+        assertThatThrownBy(() -> consume(leader, "late", _ -> {})).isInstanceOf(ConsensusException.Halted.class);
     }
 
     @Test

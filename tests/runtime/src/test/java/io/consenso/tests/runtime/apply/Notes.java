@@ -140,7 +140,7 @@ final class Notes extends TypedStateMachine<String, String, String, String> impl
 
         @Override
         public Bytes query(Bytes query) {
-            return SCHEMA.answer(query, text -> String.valueOf(size()));
+            return SCHEMA.answer(query, _ -> String.valueOf(size()));
         }
 
         @Override

@@ -81,7 +81,7 @@ abstract class NotesTest extends ClusterTest<Notes> {
                 .filter(peer -> node(peer).isUp())
                 .map(cluster::machine)
                 .toList();
-        assertThat(machines.get(0).texts()).containsExactly(texts);
-        assertThat(machines).allSatisfy(machine -> assertThat(machine.notes).isEqualTo(machines.get(0).notes));
+        assertThat(machines.getFirst().texts()).containsExactly(texts);
+        assertThat(machines).allSatisfy(machine -> assertThat(machine.notes).isEqualTo(machines.getFirst().notes));
     }
 }

@@ -48,7 +48,7 @@ class RefusedTaskTest extends ReplicaTest {
     @Test
     void aHaltWhoseOwnTaskIsRefusedIsLoggedAndEndsTheCalls() {
         prepare(1, 1);
-        cluster.host((node, host) -> new ForwardingHost(host) {
+        cluster.host((_, host) -> new ForwardingHost(host) {
                     @Override
                     public Lane lightLane(String name) {
                         return name.endsWith("-loop") ? new RefusingLane(super.lightLane(name)) : super.lightLane(name);
@@ -57,7 +57,7 @@ class RefusedTaskTest extends ReplicaTest {
                 .start();
         PeerId only = cluster.awaitLeader(SOON);
         var waiting = cluster.query(only, Bytes.EMPTY, ReadMode.atLeast(1_000));
-        hooks(only).apply = command -> {
+        hooks(only).apply = _ -> {
             refusesNext = true;
             throw new OutOfMemoryError("expected by the test");
         };
@@ -75,7 +75,7 @@ class RefusedTaskTest extends ReplicaTest {
     @Test
     void theCheckpointsOfTheHaltedReplicaFail() {
         PeerId only = start(1);
-        cluster.host((node, host) -> new ForwardingHost(host) {
+        cluster.host((_, host) -> new ForwardingHost(host) {
             @Override
             public Lane lane(String name) {
                 return name.endsWith("-apply") ? new RefusingLane(super.lane(name)) : super.lane(name);

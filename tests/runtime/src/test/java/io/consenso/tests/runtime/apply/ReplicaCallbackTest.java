@@ -96,7 +96,7 @@ class ReplicaCallbackTest extends ReplicaTest {
     void requestsFailInTimeWhileActionsOnEarlierFailuresBlock() {
         options.requestTimeout(TIMEOUT);
         PeerId leader = start(3);
-        PeerId cutOff = others(leader).get(0);
+        PeerId cutOff = others(leader).getFirst();
         propose(cutOff, "opens the session");
         simulation.network().isolate(cutOff);
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
@@ -117,7 +117,7 @@ class ReplicaCallbackTest extends ReplicaTest {
     }
 
     private void blockAfter(PeerId peer, CompletableFuture<Bytes> answer, List<CompletableFuture<Bytes>> answers) {
-        var unused = answer.whenComplete((reply, thrown) -> block(peer));
+        var _ = answer.whenComplete((_, _) -> block(peer));
         answers.add(answer);
     }
 
@@ -151,7 +151,7 @@ class ReplicaCallbackTest extends ReplicaTest {
     void commandsAppliedTogetherAllGetTheirRepliesThoughAnActionOnTheFirstBlocks() {
         options.requestTimeout(TIMEOUT);
         PeerId leader = start(3);
-        PeerId proposer = others(leader).get(0);
+        PeerId proposer = others(leader).getFirst();
         propose(proposer, "opens the session");
         simulation.network().isolate(proposer);
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
@@ -174,17 +174,17 @@ class ReplicaCallbackTest extends ReplicaTest {
         options.requestTimeout(TIMEOUT);
         for (boolean onLeader : new boolean[] {true, false}) {
             PeerId leader = start(3);
-            PeerId hanging = onLeader ? leader : others(leader).get(0);
+            PeerId hanging = onLeader ? leader : others(leader).getFirst();
             cluster.peers().forEach(peer -> propose(peer, "opens the session"));
-            hooks(hanging).apply = command -> {
-                hooks(hanging).apply = next -> {};
+            hooks(hanging).apply = _ -> {
+                hooks(hanging).apply = _ -> {};
                 block(hanging);
             };
             List<CompletableFuture<Bytes>> answers =
                     List.of(send(hanging, "a"), ask(hanging), cluster.query(hanging, Bytes.EMPTY, ReadMode.LOCAL));
             run(TIMEOUT.toMillis() + 200);
             assertThat(answers).allMatch(CompletableFuture::isDone);
-            assertThat(failureOf(answers.get(0))).isInstanceOf(ConsensusException.OutcomeUnknown.class);
+            assertThat(failureOf(answers.getFirst())).isInstanceOf(ConsensusException.OutcomeUnknown.class);
             assertUndisturbed(leader, others(hanging));
             run(LONG.toMillis());
             assertAllAgree();

@@ -38,7 +38,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     private static final int SEEDS = Seeds.share(10);
 
     private final Map<PeerId, List<String>> decided = new HashMap<>();
-    private Consumer<Bytes> beforeDecision = command -> {};
+    private Consumer<Bytes> beforeDecision = _ -> {};
     private int decisionLength;
 
     /**
@@ -77,7 +77,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     }
 
     private List<String> decided(PeerId peer) {
-        return decided.computeIfAbsent(peer, key -> new ArrayList<>());
+        return decided.computeIfAbsent(peer, _ -> new ArrayList<>());
     }
 
     @Test
@@ -112,7 +112,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     void aDecisionThatIsInTheLogOutlivesTheLeaderThatMadeIt() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             PeerId leader = start(3, seed);
-            PeerId asking = others(leader).get(0);
+            PeerId asking = others(leader).getFirst();
             cluster.awaitConverged(SOON);
             CompletableFuture<Bytes> answer = send(asking, "x");
             runUntil(() -> decided(leader).contains("x"));
@@ -128,7 +128,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     void aDecisionThatIsLostWithItsLeaderIsMadeAnew() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             PeerId leader = start(3, seed);
-            PeerId asking = others(leader).get(0);
+            PeerId asking = others(leader).getFirst();
             cluster.awaitConverged(SOON);
             mute(leader);
             CompletableFuture<Bytes> answer = send(asking, "x");
@@ -146,7 +146,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     @Test
     void ofTheDecisionsOnACommandThatWasSentAgainTheFirstInTheLogIsApplied() {
         PeerId leader = start(3, 1);
-        PeerId asking = others(leader).get(0);
+        PeerId asking = others(leader).getFirst();
         List<Frame> forwards = recordForwards(asking);
         assertThat(propose(asking, "x")).isEqualTo(leader + "#4");
         for (int i = 0; i < 3; i++) {
@@ -173,9 +173,9 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     @Test
     void onlyALeaderWhoseDecisionThrowsAnErrorHaltsAndTheNextLeaderDecides() {
         PeerId leader = start(3, 1);
-        PeerId asking = others(leader).get(0);
-        beforeDecision = command -> {
-            beforeDecision = next -> {};
+        PeerId asking = others(leader).getFirst();
+        beforeDecision = _ -> {
+            beforeDecision = _ -> {};
             throw new AssertionError("cannot decide");
         };
         assertThat(await(send(asking, "x"))).doesNotStartWith(leader + "#");
@@ -195,7 +195,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
                             peer -> peer.equals(PeerId.of("n1")) ? new JournalMachine() : new Decider(peer))
                     .start();
             PeerId leader = mixed.awaitLeader(SOON);
-            var unused = mixed.propose(leader, Bytes.ofUtf8("x"));
+            var _ = mixed.propose(leader, Bytes.ofUtf8("x"));
             runUntil(() -> !mixed.halted().isEmpty());
             boolean isActive = leader.equals(PeerId.of("n1"));
             assertThat(mixed.halted().keySet())
@@ -219,7 +219,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
         cluster.restart(leader);
         Node node = Node.start(
                 cluster.node(leader).transport(),
-                self -> storage,
+                _ -> storage,
                 cluster.node(leader).host());
         assertThatThrownBy(node.replica("default")
                         .voters(List.of(leader))
@@ -235,7 +235,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     void whatADecisionMakesTooLongForOneEntryGoesIntoTheNext() {
         decisionLength = 300_000;
         PeerId leader = start(3, 1);
-        PeerId asking = others(leader).get(0);
+        PeerId asking = others(leader).getFirst();
         List<CompletableFuture<Bytes>> answers =
                 IntStream.range(0, 20).mapToObj(i -> send(asking, "c" + i)).toList();
         long before = cluster.status(leader).commitIndex();
@@ -250,7 +250,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     void decisionsComeBackFromLogAndSnapshotAsTheyWere() {
         options.trailingEntries(0);
         PeerId leader = start(3, 1);
-        PeerId lagging = others(leader).get(0);
+        PeerId lagging = others(leader).getFirst();
         cluster.crash(lagging);
         propose(leader, "before the snapshot");
         checkpoint(leader);

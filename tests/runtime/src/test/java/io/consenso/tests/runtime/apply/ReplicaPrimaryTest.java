@@ -34,7 +34,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
     private static final int SEEDS = Seeds.share(10);
 
     private final Map<PeerId, List<String>> executed = new HashMap<>();
-    private Consumer<Command> beforeExecution = request -> {};
+    private Consumer<Command> beforeExecution = _ -> {};
     private int atOnce = 1;
     private boolean executesHalf;
     private boolean changesAtExpiry;
@@ -52,7 +52,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
 
         @Override
         public Executed execute(Command request) {
-            return execute(List.of(request)).get(0);
+            return execute(List.of(request)).getFirst();
         }
 
         @Override
@@ -102,7 +102,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
     }
 
     private List<String> executed(PeerId peer) {
-        return executed.computeIfAbsent(peer, key -> new ArrayList<>());
+        return executed.computeIfAbsent(peer, _ -> new ArrayList<>());
     }
 
     private long timesExecuted(String request) {
@@ -131,7 +131,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
         for (int many : List.of(1, 3, 1_000)) {
             atOnce = many;
             PeerId primary = start(3, 1);
-            PeerId asking = others(primary).get(0);
+            PeerId asking = others(primary).getFirst();
             List<CompletableFuture<Bytes>> answers =
                     IntStream.range(0, 50).mapToObj(i -> send(asking, "c" + i)).toList();
             answers.forEach(this::await);
@@ -199,7 +199,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
     void theNextPrimaryExecutesWhatTheLastOneDidNotReplicate() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             PeerId primary = start(3, seed);
-            PeerId asking = others(primary).get(0);
+            PeerId asking = others(primary).getFirst();
             cluster.awaitConverged(SOON);
             mute(primary);
             CompletableFuture<Bytes> answer = send(asking, "x");
@@ -219,7 +219,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
     void whatAPrimaryExecutedThatFailedAfterOthersHadItIsAppliedAndItsReplyReachesTheClient() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             PeerId primary = start(3, seed);
-            PeerId asking = others(primary).get(0);
+            PeerId asking = others(primary).getFirst();
             cluster.awaitConverged(SOON);
             CompletableFuture<Bytes> answer = send(asking, "x");
             runUntil(() -> executed(primary).contains("x"));
@@ -235,12 +235,12 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
     void aPrimaryThatFailsWhileItExecutesLeavesTheRequestToTheNext() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             PeerId primary = start(3, seed);
-            PeerId asking = others(primary).get(0);
-            beforeExecution = request -> cluster.node(primary).takes(Duration.ofSeconds(1));
+            PeerId asking = others(primary).getFirst();
+            beforeExecution = _ -> cluster.node(primary).takes(Duration.ofSeconds(1));
             CompletableFuture<Bytes> answer = send(asking, "x");
             run(500);
             cluster.crash(primary);
-            beforeExecution = request -> {};
+            beforeExecution = _ -> {};
             String reply = await(answer);
             assertThat(reply).as("seed %s", seed).startsWith("3 by ").doesNotEndWith(" " + primary);
             cluster.restart(primary);
@@ -251,7 +251,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
     @Test
     void aRequestThatIsSentAgainAndAgainIsAppliedOnceAndAnswered() {
         PeerId primary = start(3, 1);
-        PeerId asking = others(primary).get(0);
+        PeerId asking = others(primary).getFirst();
         deafen(asking);
         CompletableFuture<Bytes> answer = send(asking, "x");
         simulation.run(Duration.ofSeconds(5));
@@ -282,14 +282,14 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
         assertThat(executed).isBetween(50L, 150L);
         simulation.run(Duration.ofSeconds(1));
         assertThat(timesExecuted("x")).isEqualTo(executed);
-        assertThat(propose(others(primary).get(0), "last")).endsWith(" by " + primary);
+        assertThat(propose(others(primary).getFirst(), "last")).endsWith(" by " + primary);
         assertThat(assertAllAgree().size()).isEqualTo(executed + 4);
     }
 
     @Test
     void aRequestThatChangesNothingIsAnsweredAndNothingIsApplied() {
         PeerId primary = start(3, 1);
-        PeerId asking = others(primary).get(0);
+        PeerId asking = others(primary).getFirst();
         assertThat(propose(asking, "look")).isEqualTo("3 by " + primary);
         assertThat(propose(asking, "x")).isEqualTo("3 by " + primary);
         assertThat(assertAllAgree()).hasSize(4);
@@ -298,7 +298,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
     @Test
     void aQueryOnABackupSeesWhateverWasAnsweredBefore() {
         PeerId primary = start(3, 1);
-        PeerId backup = others(primary).get(0);
+        PeerId backup = others(primary).getFirst();
         for (int i = 0; i < 20; i++) {
             propose(primary, "c" + i);
             assertThat(ask(backup)).endsWith("c" + i + "=" + primary);
@@ -311,7 +311,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
         options.sessionTtl(Duration.ofMinutes(1));
         changesAtExpiry = true;
         PeerId primary = start(3, 1);
-        PeerId asking = others(primary).get(0);
+        PeerId asking = others(primary).getFirst();
         for (int i = 0; i < 2; i++) {
             cluster.nodes().forEach(node -> node.clock().stepWall(Duration.ofSeconds(40)));
             propose(asking, "a" + i);
@@ -334,16 +334,16 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
         Client client = cluster.await(
                 remote.call(() -> {
                     Client open = Client.open(remote.transport(), GROUP, ClientOptions.defaults(), remote.host());
-                    return open.propose(Bytes.ofUtf8("remote")).thenApply(reply -> open);
+                    return open.propose(Bytes.ofUtf8("remote")).thenApply(_ -> open);
                 }),
                 SOON);
         // While the primary is busy, the request to close and a command arrive for its next entry.
-        beforeExecution = request -> node(primary).takes(Duration.ofMillis(100));
+        beforeExecution = _ -> node(primary).takes(Duration.ofMillis(100));
         var busy = send(primary, "busy");
         run(10);
         simulation.after(Duration.ZERO, () -> remote.run(client::close));
         run(10);
-        var next = send(others(primary).get(0), "next");
+        var next = send(others(primary).getFirst(), "next");
         await(busy);
         await(next);
 
@@ -404,16 +404,16 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
                     "java.lang.IllegalStateException: cannot execute",
                     reply -> assertThat(reply).endsWith(" by " + primary));
             assertThat(assertAllAgree()).hasSize(60);
-            beforeExecution = next -> {};
+            beforeExecution = _ -> {};
         }
     }
 
     @Test
     void onlyAPrimaryWhoseExecutionThrowsAnErrorHaltsAndTheNextPrimaryExecutes() {
         PeerId primary = start(3, 1);
-        PeerId asking = others(primary).get(0);
-        beforeExecution = request -> {
-            beforeExecution = next -> {};
+        PeerId asking = others(primary).getFirst();
+        beforeExecution = _ -> {
+            beforeExecution = _ -> {};
             throw new AssertionError("cannot execute");
         };
         assertThat(await(send(asking, "x"))).startsWith("3 by ").doesNotEndWith(" " + primary);
@@ -426,8 +426,8 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
         options.trailingEntries(0);
         for (long seed = 1; seed <= SEEDS; seed++) {
             PeerId primary = start(3, seed);
-            PeerId lagging = others(primary).get(0);
-            PeerId other = others(primary, lagging).get(0);
+            PeerId lagging = others(primary).getFirst();
+            PeerId other = others(primary, lagging).getFirst();
             cluster.crash(lagging);
             IntStream.range(0, 10).forEach(i -> propose(primary, "c" + i));
             checkpoint(primary);

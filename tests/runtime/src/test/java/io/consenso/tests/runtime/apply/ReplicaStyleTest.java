@@ -92,7 +92,7 @@ abstract class ReplicaStyleTest<S extends Lines & ReplicatedState> extends Clust
     List<String> assertAllAgree() {
         cluster.awaitConverged(Duration.ofMinutes(1));
         assertThat(cluster.halted()).isEmpty();
-        List<String> expected = held(cluster.peers().get(0));
+        List<String> expected = held(cluster.peers().getFirst());
         for (PeerId peer : cluster.peers()) {
             assertThat(held(peer)).as("%s, seed %s", peer, simulation.seed()).isEqualTo(expected);
         }

@@ -18,7 +18,7 @@ class ReplicaSurroundingsTest extends ReplicaTest {
         PeerId leader = cluster.awaitLeader(SOON);
         ClassLoader left = new ClassLoader() {};
         List<Boolean> isSpoiled = new ArrayList<>();
-        hooks(leader).apply = command -> {
+        hooks(leader).apply = _ -> {
             Thread thread = Thread.currentThread();
             isSpoiled.add(thread.isInterrupted() || left.equals(thread.getContextClassLoader()));
             thread.interrupt();
@@ -26,7 +26,7 @@ class ReplicaSurroundingsTest extends ReplicaTest {
         };
 
         for (int i = 0; i < 9; i++) {
-            var unused = send(leader, "c");
+            var _ = send(leader, "c");
         }
         propose(leader, "last");
 

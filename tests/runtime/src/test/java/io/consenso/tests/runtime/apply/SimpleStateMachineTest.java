@@ -95,7 +95,7 @@ class SimpleStateMachineTest extends ClusterTest<StateMachine> {
 
     @Test
     void hasCommandsAQueryAndTimers() {
-        PeerId follower = others(start(3, 1)).get(0);
+        PeerId follower = others(start(3, 1)).getFirst();
 
         assertThat(add(follower, 2)).isEqualTo(2);
         assertThat(add(follower, -5)).isEqualTo(2);

@@ -50,7 +50,7 @@ class StateViewTest extends NotesTest {
     void aSnapshotIsInstalledAfterTheViewsAreReleased() {
         options.trailingEntries(0);
         PeerId leader = start(3, 1);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         simulation.network().isolate(behind);
         note(leader, 0, 3);
         others(behind).forEach(this::checkpoint);
@@ -84,7 +84,7 @@ class StateViewTest extends NotesTest {
     void anExceptionOfTheFunctionFailsOnlyItsFuture() {
         PeerId leader = start(3, 1);
         CompletableFuture<Integer> read = node(leader)
-                .call(() -> replica(leader).read(Notes.View.class, view -> {
+                .call(() -> replica(leader).read(Notes.View.class, _ -> {
                     throw new IllegalStateException("mine");
                 }));
         assertThatThrownBy(() -> cluster.await(read, SOON)).hasMessage("mine");

@@ -15,7 +15,7 @@ class TypedCommandTest extends NotesTest {
     @Test
     void replicasAndClientsOfferTheSameCalls() {
         start(3, 1);
-        for (PeerId peer : List.of(cluster.peers().get(0), REMOTE)) {
+        for (PeerId peer : List.of(cluster.peers().getFirst(), REMOTE)) {
             String size = execute(peer, "note from " + peer);
             assertThat(size(peer, ReadMode.LINEARIZABLE)).isEqualTo(size);
         }

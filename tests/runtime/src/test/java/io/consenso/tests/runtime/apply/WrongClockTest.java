@@ -49,7 +49,7 @@ class WrongClockTest extends NotesTest {
 
     private List<PeerId> recordReceiversOfClockFrames() {
         List<PeerId> receivers = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, group, frame) -> {
             if (group.equals(GROUP) && Envelope.Kind.CLOCK.isOf(frame)) {
                 receivers.add(to);
             }
@@ -62,7 +62,7 @@ class WrongClockTest extends NotesTest {
     void aJumpOfTheLeadersClockDoesNotEnterTheLog() {
         for (Duration error : ERRORS) {
             PeerId leader = start(3, 1);
-            PeerId right = others(leader).get(0);
+            PeerId right = others(leader).getFirst();
             execute(right, IN_A_WEEK);
             step(leader, error);
             assertTimeIsRight(right);
@@ -126,12 +126,12 @@ class WrongClockTest extends NotesTest {
     @Test
     void aLeaderThatIsCutOffLogsNoTimeThatCouldCommitLater() {
         PeerId leader = start(3, 1);
-        PeerId right = others(leader).get(0);
+        PeerId right = others(leader).getFirst();
         execute(leader, IN_A_WEEK);
         run(200);
         others(leader).forEach(cluster::crash);
         step(leader, MONTH);
-        var unused = send(leader, "note alone");
+        var _ = send(leader, "note alone");
         run(5_000);
         cluster.restart(right);
         cluster.awaitLeader(SOON);
@@ -161,7 +161,7 @@ class WrongClockTest extends NotesTest {
                 PeerId leader = start(3, 1);
                 execute(leader, "in 200000 a note awake");
                 run(30_000);
-                step(isLeaderWrong ? leader : others(leader).get(0), error);
+                step(isLeaderWrong ? leader : others(leader).getFirst(), error);
                 run(70_000);
                 long sent = simulation.network().sent();
                 run(99_000);
@@ -178,7 +178,7 @@ class WrongClockTest extends NotesTest {
         for (int partsPerMillion : List.of(200, -200)) {
             for (int caller = 0; caller < 3; caller++) {
                 PeerId leader = start(3, 1);
-                PeerId right = others(leader).get(0);
+                PeerId right = others(leader).getFirst();
                 PeerId peer = List.of(leader, right, REMOTE).get(caller);
                 execute(peer, "note before");
                 node(leader).clock().drift(partsPerMillion);
@@ -207,7 +207,7 @@ class WrongClockTest extends NotesTest {
     void anOldComparisonDoesNotWakeAGroupWhoseLeaderCallsAMemberThatIsDown() {
         PeerId leader = start(3, 1);
         execute(leader, "note a");
-        cluster.crash(others(leader).get(0));
+        cluster.crash(others(leader).getFirst());
         run(59_000);
         List<PeerId> receivers = recordReceiversOfClockFrames();
         run(Duration.ofHours(1).toMillis());
@@ -218,7 +218,7 @@ class WrongClockTest extends NotesTest {
     @Test
     void aFormerLeaderComparesItsClockAgain() {
         PeerId former = start(3, 1);
-        PeerId right = others(former).get(0);
+        PeerId right = others(former).getFirst();
         execute(former, "note first");
         lead(right);
         node(former).clock().drift(-500_000);
@@ -239,9 +239,9 @@ class WrongClockTest extends NotesTest {
         for (Duration error : ERRORS) {
             for (PeerId wrong : cluster.peers()) {
                 step(wrong, error);
-                assertTimeIsRight(others(wrong).get(0));
+                assertTimeIsRight(others(wrong).getFirst());
                 lead(wrong);
-                assertTimeIsRight(others(wrong).get(0));
+                assertTimeIsRight(others(wrong).getFirst());
                 step(wrong, error.negated());
             }
         }

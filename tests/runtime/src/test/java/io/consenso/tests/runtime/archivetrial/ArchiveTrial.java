@@ -79,7 +79,10 @@ public final class ArchiveTrial {
         List<RestorableRange> ranges = ranges(store, past);
         requireCovered(past, ranges, past.endMillis());
         new Restore(setting, store, past, Moment.LATEST, "").check();
-        restore(store, past, Moment.ofIndex(Math.max(1, ranges.get(0).first().index())));
+        restore(
+                store,
+                past,
+                Moment.ofIndex(Math.max(1, ranges.getFirst().first().index())));
         for (int i = 0; i < 4; i++) {
             restore(store, past, anyMoment(past, ranges));
         }
@@ -111,9 +114,11 @@ public final class ArchiveTrial {
                 .as("the first entry that %s lacks; it has %s", past.identity(), ranges)
                 .isEmpty();
         setting.countIf(!skipped.isEmpty(), "gap of a new leader");
-        setting.countIf(ranges.get(0).first().index() > past.firstIndex(), "expired log");
+        setting.countIf(ranges.getFirst().first().index() > past.firstIndex(), "expired log");
         setting.countIf(
-                ranges.size() > 1 && past.gap().contains(ranges.get(0).last().index() + 1), "gap");
+                ranges.size() > 1
+                        && past.gap().contains(ranges.getFirst().last().index() + 1),
+                "gap");
     }
 
     /** A leader that has caught up from a snapshot beyond the end of the archive does not wait for the backlog of others. */

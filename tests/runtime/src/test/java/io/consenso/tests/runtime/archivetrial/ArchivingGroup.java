@@ -172,15 +172,14 @@ final class ArchivingGroup implements AutoCloseable {
             assertThat(absentInUpgrade).contains(peer);
         });
         long endMillis = Math.max(
-                states.get(states.size() - 1).timeMillis(),
-                cluster.node(leader()).host().wallMillis());
+                states.getLast().timeMillis(), cluster.node(leader()).host().wallMillis());
         GroupIdentity identity =
                 cluster.replica(leader()).flatMap(Replica::identity).orElseThrow();
         return new PastHistory(identity, states, firstIndex, lastIndex, gap, reported, migrating, endMillis);
     }
 
     private long firstArchivedSnapshot() {
-        String key = archive.copy().keys("/snapshots/").get(0);
+        String key = archive.copy().keys("/snapshots/").getFirst();
         int name = key.lastIndexOf('/') + 1;
         return Long.parseLong(key.substring(name, key.indexOf('-', name)));
     }
@@ -260,8 +259,7 @@ final class ArchivingGroup implements AutoCloseable {
             PeerId via = setting.any(cluster.peersWithData());
             for (int left = random.nextInt(8) == 0 ? 4 : 1; left > 0; left--) {
                 String command = random.nextInt(20) == 0 ? Chronicle.REJECTED : "v" + random.nextInt(1_000);
-                var unused =
-                        cluster.propose(via, Bytes.ofUtf8(command)).thenAccept(hash -> acknowledged.add(hash.toUtf8()));
+                var _ = cluster.propose(via, Bytes.ofUtf8(command)).thenAccept(hash -> acknowledged.add(hash.toUtf8()));
             }
             simulation.run(Duration.ofNanos(
                     Math.min(end - simulation.now(), random.nextLong(1, pauseMillisMax * 1_000_000L))));

@@ -45,12 +45,12 @@ final class DiskRows extends RocksStateMachine<String, String, String, String> {
 
     @Override
     protected String answer(String query, TableView view) {
-        return chronicle.answer(stored(view, (key, value) -> {}));
+        return chronicle.answer(stored(view, (_, _) -> {}));
     }
 
     @Override
     protected void historyBegan(long timeMillis, Tables tables) {
-        chronicle.historyBegan(stored(tables, (key, value) -> {}));
+        chronicle.historyBegan(stored(tables, (_, _) -> {}));
     }
 
     @Override
@@ -59,7 +59,7 @@ final class DiskRows extends RocksStateMachine<String, String, String, String> {
     }
 
     private MigrationStep step(int version) {
-        return MigrationStep.convert(version, ROWS, ROWS, (key, value) -> {
+        return MigrationStep.convert(version, ROWS, ROWS, (_, value) -> {
             beforeConversion.run();
             return Chronicle.convert(value, version);
         });

@@ -37,7 +37,7 @@ record PastHistory(
     }
 
     State at(Moment moment) {
-        return states.stream().filter(state -> isIn(state, moment)).reduce(State.EMPTY, (earlier, later) -> later);
+        return states.stream().filter(state -> isIn(state, moment)).reduce(State.EMPTY, (_, later) -> later);
     }
 
     private static boolean isIn(State state, Moment moment) {

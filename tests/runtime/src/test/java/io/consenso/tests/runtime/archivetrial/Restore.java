@@ -63,7 +63,7 @@ record Restore(Setting setting, ArchiveStore archive, PastHistory past, Moment m
             }
             return storage;
         });
-        cluster.voters(peer -> List.of(first))
+        cluster.voters(_ -> List.of(first))
                 .joining(cluster.peers().subList(1, cluster.peers().size()))
                 .start();
         await(cluster, () -> cluster.replica(first).isPresent());
@@ -75,8 +75,8 @@ record Restore(Setting setting, ArchiveStore archive, PastHistory past, Moment m
         }
         await(cluster, () -> cluster.leader().isPresent());
         cluster.await(cluster.propose(first, Bytes.ofUtf8("restored")), SOON);
-        assertThat(done.get(0).identity()).as("the history of %s", this).contains(past.identity());
-        compareRows(done.get(0).index());
+        assertThat(done.getFirst().identity()).as("the history of %s", this).contains(past.identity());
+        compareRows(done.getFirst().index());
     }
 
     private Backup.Description restoreInto(Storage storage, PeerId self) {

@@ -164,7 +164,7 @@ final class RollbackTrial {
         try (var own = new Simulation(random.nextLong())) {
             var restored = SimulatedCluster.of(
                     own, setting.anyProtocol().engine(Protocol.ELECTION_TIMEOUT), 1, () -> new Balance(false));
-            SimulatedNode node = restored.nodes().get(0);
+            SimulatedNode node = restored.nodes().getFirst();
             Backup.restoreArchive(archive, time.toString(), "", node.storage(), Setting.GROUP, node.peer());
             restored.start();
             return restored.await(restored.query(restored.awaitLeader(SOON), Bytes.EMPTY, ReadMode.LINEARIZABLE), SOON)

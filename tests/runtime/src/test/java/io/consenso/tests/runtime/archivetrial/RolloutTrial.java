@@ -166,7 +166,7 @@ final class RolloutTrial {
                             .version(by.version())
                             .haltOnDivergence(true)
                             .build());
-            SimulatedNode node = restored.nodes().get(0);
+            SimulatedNode node = restored.nodes().getFirst();
             node.clock().stepWall(Duration.ofMillis(nowMillis() - node.host().wallMillis()));
             long index = Backup.restoreArchive(archive.copy(), until, "", node.storage(), Setting.GROUP, node.peer())
                     .index();

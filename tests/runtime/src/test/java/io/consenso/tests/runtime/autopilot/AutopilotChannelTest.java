@@ -47,8 +47,8 @@ class AutopilotChannelTest extends PilotedTest {
     @Test
     void bothGroupsWorkOnAllNodes() {
         piloted(3, 1, 1, 2, 3);
-        SimulatedCluster<HookedMachine> other = cluster.furtherGroup(NAME, engine(), peer -> newMachine())
-                .autopilot(this::source, peer -> pilotOptions);
+        SimulatedCluster<HookedMachine> other =
+                cluster.furtherGroup(NAME, engine(), _ -> newMachine()).autopilot(this::source, _ -> pilotOptions);
 
         boot(1, 2, 3);
         awaitVoters(1, 2, 3);
@@ -73,7 +73,7 @@ class AutopilotChannelTest extends PilotedTest {
     @Test
     void theGroupOutlivesTheAutopilot() {
         piloted(3, 1, 1, 2, 3);
-        SimulatedCluster<HookedMachine> other = cluster.furtherGroup(NAME, engine(), peer -> newMachine());
+        SimulatedCluster<HookedMachine> other = cluster.furtherGroup(NAME, engine(), _ -> newMachine());
         boot(1, 2, 3);
         awaitVoters(1, 2, 3);
 
@@ -86,7 +86,7 @@ class AutopilotChannelTest extends PilotedTest {
     void withoutSuchAGroupTheAutopilotsUseTheChannelOfReleasedBuilds() {
         piloted(3, 1, 1, 2, 3);
         Set<String> channels = new TreeSet<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, group, _) -> {
             channels.add(group);
             return Verdict.DELIVER;
         });

@@ -172,7 +172,7 @@ class AutopilotFoundingTest extends PilotedTest {
         want(4);
         awaitVoters(4);
         want(1, 2, 3, 4);
-        simulation.network().filter((from, to, group, frame) -> group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((_, _, group, _) -> group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         wipe(1, 2, 3);
         node(n(1)).run(() -> replica(n(1)).found(Membership.of(ids(1, 2, 3))));
         run(10_000);
@@ -239,7 +239,7 @@ class AutopilotFoundingTest extends PilotedTest {
         // The last answers of n3 say that it is empty, after the others have begun. It does not lead.
         simulation
                 .network()
-                .filter((from, to, group, frame) -> from.equals(n(3))
+                .filter((from, _, group, frame) -> from.equals(n(3))
                                 && phase(3) != Phase.EMPTY
                                 && (!group.equals(GROUP) || Envelope.Kind.ENGINE.isOf(frame))
                         ? Verdict.DROP
@@ -257,7 +257,7 @@ class AutopilotFoundingTest extends PilotedTest {
         node(n(1)).run(() -> replica(n(1)).found(Membership.of(ids(1, 2, 3))));
         want(1, 2, 4);
         awaitVoters(1, 2, 4);
-        assertThat(voterSets.get(0)).isEqualTo(ids(1, 2, 3));
+        assertThat(voterSets.getFirst()).isEqualTo(ids(1, 2, 3));
     }
 
     @Test
@@ -423,7 +423,7 @@ class AutopilotFoundingTest extends PilotedTest {
         piloted(4, 1, 1, 2, 3, 4);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((from, to, group, _) ->
                         from.equals(n(4)) && !to.equals(n(1)) && group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         boot(1, 2, 3, 4);
         runUntil(() -> phase(1) == Phase.MEMBER);
@@ -441,7 +441,7 @@ class AutopilotFoundingTest extends PilotedTest {
         boot(1, 2, 3);
         simulation.run(LONG);
         assertThat(advice(1)).contains("another engine or other settings", "delete its data");
-        cluster.engine(peer -> engine());
+        cluster.engine(_ -> engine());
         wipe(3);
         awaitVoters(1, 2, 3);
     }
@@ -451,7 +451,7 @@ class AutopilotFoundingTest extends PilotedTest {
         piloted(3, 1, 1, 2, 3);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, group, frame) ->
                         to.equals(n(3)) && group.equals(GROUP) && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)
                                 ? Verdict.DROP
                                 : Verdict.DELIVER);

@@ -25,8 +25,8 @@ class AutopilotGroupsTest extends PilotedTest {
 
     /** Each node runs the group from its next start on. */
     private SimulatedCluster<HookedMachine> further(String name) {
-        return cluster.furtherGroup(name, engine(), peer -> new HookedMachine(new HookedMachine.Hooks()))
-                .autopilot(this::source, peer -> furtherOptions);
+        return cluster.furtherGroup(name, engine(), _ -> new HookedMachine(new HookedMachine.Hooks()))
+                .autopilot(this::source, _ -> furtherOptions);
     }
 
     private void upgrade(int number) {
@@ -109,8 +109,8 @@ class AutopilotGroupsTest extends PilotedTest {
         piloted(1, 1, 1);
         List<SimulatedCluster<?>> groups = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            groups.add(cluster.furtherGroup("g" + i, engine(), this::machine)
-                    .autopilot(this::source, peer -> pilotOptions));
+            groups.add(
+                    cluster.furtherGroup("g" + i, engine(), this::machine).autopilot(this::source, _ -> pilotOptions));
         }
         boot(1);
         run(10_000);

@@ -38,7 +38,7 @@ class AutopilotLeavingTest extends PilotedTest {
         cluster.await(cluster.transferLeadership(leader(), n(1)), SOON);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, group, frame) ->
                         to.equals(n(2)) && group.equals(GROUP) && Envelope.Kind.ENGINE.isOf(frame)
                                 ? Verdict.DROP
                                 : Verdict.DELIVER);
@@ -75,7 +75,7 @@ class AutopilotLeavingTest extends PilotedTest {
     @Test
     void anUnwantedFounderCompletesTheFoundingBeforeItStops() {
         piloted(3, 1, 1, 2, 3);
-        simulation.network().filter((from, to, group, frame) -> group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((_, _, group, _) -> group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         boot(1, 2, 3);
         runUntil(() -> phase(1) == Phase.FOUNDING && phase(3) == Phase.FOUNDING);
         want(1, 2);

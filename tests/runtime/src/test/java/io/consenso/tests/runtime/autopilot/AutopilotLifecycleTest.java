@@ -31,7 +31,7 @@ class AutopilotLifecycleTest extends PilotedTest {
                     }
                     return Map.of(peer, peer.value());
                 },
-                peer -> pilotOptions);
+                _ -> pilotOptions);
         boot(1);
         run(1_000);
         assertThat(advice(1)).contains("cannot read the wanted members", "a bug");
@@ -50,7 +50,7 @@ class AutopilotLifecycleTest extends PilotedTest {
                     }
                     return lists.get(peer).stream().collect(Collectors.toMap(Function.identity(), PeerId::value));
                 },
-                peer -> pilotOptions);
+                _ -> pilotOptions);
         boot(1);
         awaitVoters(1);
         want(1, 2);
@@ -66,7 +66,7 @@ class AutopilotLifecycleTest extends PilotedTest {
     void outlivesATimerThatRunsOutOfMemory() {
         piloted(1, 1, 1);
         Set<String> failed = new HashSet<>();
-        cluster.host((node, host) -> new ForwardingHost(host) {
+        cluster.host((_, host) -> new ForwardingHost(host) {
             @Override
             public Lane lane(String name) {
                 Lane lane = super.lane(name);
@@ -112,8 +112,8 @@ class AutopilotLifecycleTest extends PilotedTest {
                     node(peer).takes(read);
                     return source(peer).read();
                 },
-                peer -> pilotOptions);
-        cluster.host((node, host) -> new ForwardingHost(host) {
+                _ -> pilotOptions);
+        cluster.host((_, host) -> new ForwardingHost(host) {
             @Override
             public Lane lane(String name) {
                 Lane lane = super.lane(name);

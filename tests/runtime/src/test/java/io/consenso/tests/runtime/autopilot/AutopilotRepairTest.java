@@ -30,7 +30,7 @@ class AutopilotRepairTest extends PilotedTest {
     @Test
     void anOldCopyOfADiskIsReplaced() {
         formed(3, 1, 2, 3);
-        PeerId follower = others(leader()).get(0);
+        PeerId follower = others(leader()).getFirst();
         SimulatedDisk.Image old = node(follower).disk().image();
         proposeMany(leader(), 20, "more");
         run(3_000);
@@ -49,7 +49,7 @@ class AutopilotRepairTest extends PilotedTest {
     @Test
     void aMemberWhoseRepliesHaveAlwaysDifferedBlocksNoChange() {
         piloted(4, 1, 1, 2, 3);
-        hooks(n(1)).reply = reply -> Bytes.ofLong(-1);
+        hooks(n(1)).reply = _ -> Bytes.ofLong(-1);
         boot(1, 2, 3);
         awaitVoters(1, 2, 3);
         propose(leader(), "first");
@@ -68,7 +68,7 @@ class AutopilotRepairTest extends PilotedTest {
         formed(3, 1, 2, 3);
         run(1_000);
         cluster.crash(n(1));
-        hooks(n(1)).reply = reply -> Bytes.ofLong(-1);
+        hooks(n(1)).reply = _ -> Bytes.ofLong(-1);
         restart(n(1));
         run(20_000);
 
@@ -84,7 +84,7 @@ class AutopilotRepairTest extends PilotedTest {
     void aMemberThatRepairsItsDataStays() {
         options.trailingEntries(0);
         formed(3, 1, 2, 3);
-        PeerId follower = others(leader()).get(0);
+        PeerId follower = others(leader()).getFirst();
         run(1_000);
         checkpoint(follower);
         run(1_000);
@@ -92,7 +92,7 @@ class AutopilotRepairTest extends PilotedTest {
         node(follower).disk().damageSnapshotDescription(GROUP);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, group, _) ->
                         to.equals(follower) && group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         restart(follower);
         run(10_000);
@@ -120,8 +120,7 @@ class AutopilotRepairTest extends PilotedTest {
         // The leader would tell it of its removal.
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(n(3)) && group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, group, _) -> to.equals(n(3)) && group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         boot(3);
         run(10_000);
         assertThat(advice(3)).contains("n2 knows newer members").doesNotContain("recover");
@@ -252,11 +251,11 @@ class AutopilotRepairTest extends PilotedTest {
     }
 
     private void continueAlone(SimulatedNode survivor) {
-        survivor.program(started -> {});
+        survivor.program(_ -> {});
         survivor.restart();
         cluster.await(
                 survivor.call(() -> {
-                    try (Node opened = Node.start(survivor.transport(), self -> survivor.storage(), survivor.host())) {
+                    try (Node opened = Node.start(survivor.transport(), _ -> survivor.storage(), survivor.host())) {
                         return CompletableFuture.completedFuture(
                                 new SurvivingReplica(opened, GROUP, engine()).continueAlone("alice"));
                     } catch (IOException e) {
@@ -273,12 +272,12 @@ class AutopilotRepairTest extends PilotedTest {
     void replacesADiskOnlyIfFixedQuorumsFitOneVoterLess() {
         for (int election : new int[] {4, 5}) {
             piloted(5, 1, 1, 2, 3, 4, 5);
-            cluster.engine(peer -> Paxos.engine(
+            cluster.engine(_ -> Paxos.engine(
                     PaxosOptions.builder().quorums(election, 6 - election).build()));
             boot(1, 2, 3, 4, 5);
             awaitVoters(1, 2, 3, 4, 5);
             PeerId leader = leader();
-            cluster.loseDisk(others(leader).get(0));
+            cluster.loseDisk(others(leader).getFirst());
             run(10_000);
             if (election == 4) {
                 awaitVoters(1, 2, 3, 4, 5);

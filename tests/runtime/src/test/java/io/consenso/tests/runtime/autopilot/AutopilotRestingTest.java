@@ -44,7 +44,7 @@ class AutopilotRestingTest extends PilotedTest {
     }
 
     private SimulatedCluster<HookedMachine> further(String name) {
-        return cluster.furtherGroup(name, engine(), peer -> newMachine()).autopilot(this::source, peer -> pilotOptions);
+        return cluster.furtherGroup(name, engine(), _ -> newMachine()).autopilot(this::source, _ -> pilotOptions);
     }
 
     private long sentWithin(String channel, long millis) {
@@ -82,9 +82,9 @@ class AutopilotRestingTest extends PilotedTest {
             reads.incrementAndGet();
             return source(n(1)).read();
         };
-        cluster.autopilot(peer -> shared, peer -> pilotOptions);
+        cluster.autopilot(_ -> shared, _ -> pilotOptions);
         for (int i = 0; i < 4; i++) {
-            further("g" + i).autopilot(peer -> shared, peer -> pilotOptions);
+            further("g" + i).autopilot(_ -> shared, _ -> pilotOptions);
         }
         boot(1, 2, 3);
         run(25_000);
@@ -128,7 +128,7 @@ class AutopilotRestingTest extends PilotedTest {
     void aSourceThatAnnouncesItsChangesIsReadOnlyUntilItHasSettled() {
         piloted(3, 1, 1, 2, 3);
         Map<PeerId, Announcing> sources = new TreeMap<>();
-        cluster.autopilot(peer -> sources.computeIfAbsent(peer, first -> new Announcing()), peer -> pilotOptions);
+        cluster.autopilot(peer -> sources.computeIfAbsent(peer, _ -> new Announcing()), _ -> pilotOptions);
         boot(1, 2, 3);
         awaitVoters(1, 2, 3);
         awaitRest();
@@ -159,7 +159,7 @@ class AutopilotRestingTest extends PilotedTest {
         boot(1, 2, 3);
         run(30_000);
         AtomicInteger frames = new AtomicInteger();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, group, _) -> {
             if (group.startsWith("autopilot/") && !group.equals(AutopilotChannel.OF_NODES) && to.equals(n(2))) {
                 frames.incrementAndGet();
             }
@@ -212,7 +212,7 @@ class AutopilotRestingTest extends PilotedTest {
     void noticesASilentPeerAndItsReturn() {
         resting(3);
         PeerId leader = leader();
-        PeerId silent = others(leader).get(0);
+        PeerId silent = others(leader).getFirst();
         simulation.network().isolate(silent);
         within(4_000, () -> replica(leader).advice().isPresent());
         assertThat(replica(leader).advice().orElseThrow()).startsWith(silent + " does not answer");
@@ -228,7 +228,7 @@ class AutopilotRestingTest extends PilotedTest {
     void noticesAnAutopilotThatEndsWhileItsProcessRuns() {
         resting(3);
         PeerId leader = leader();
-        PeerId closed = others(leader).get(0);
+        PeerId closed = others(leader).getFirst();
         cluster.await(cluster.closeAutopilot(closed), SOON);
         within(4_500, () -> replica(leader).advice().isPresent());
         assertThat(replica(leader).advice().orElseThrow()).startsWith(closed + " does not answer");
@@ -238,15 +238,15 @@ class AutopilotRestingTest extends PilotedTest {
     void noticesAHaltedPeerWhoseQuestionsAreLost() {
         resting(3);
         PeerId leader = leader();
-        PeerId halted = others(leader).get(0);
+        PeerId halted = others(leader).getFirst();
         simulation
                 .network()
-                .filter((from, to, group, frame) -> from.equals(halted)
+                .filter((from, _, group, frame) -> from.equals(halted)
                                 && group.equals(CHANNEL)
                                 && !parse(frame).getAnswer()
                         ? Verdict.DROP
                         : Verdict.DELIVER);
-        hooks(halted).apply = command -> {
+        hooks(halted).apply = _ -> {
             throw new AssertionError("a bug");
         };
         propose(leader, "first");
@@ -257,8 +257,8 @@ class AutopilotRestingTest extends PilotedTest {
     void noticesAChangeOfHealthThatHasNoEvent() {
         resting(3);
         PeerId leader = leader();
-        PeerId hanging = others(leader).get(0);
-        hooks(hanging).apply = command -> node(hanging).takes(Duration.ofSeconds(10));
+        PeerId hanging = others(leader).getFirst();
+        hooks(hanging).apply = _ -> node(hanging).takes(Duration.ofSeconds(10));
         propose(leader, "first");
         within(3_500, () -> replica(leader).advice().orElse("").contains("hangs"));
     }
@@ -296,7 +296,7 @@ class AutopilotRestingTest extends PilotedTest {
                     }
                     return Map.of(n(1), "n1");
                 },
-                peer -> pilotOptions);
+                _ -> pilotOptions);
         SimulatedCluster<HookedMachine> other = further("other");
         boot(1, 2);
         run(10_000);
@@ -324,11 +324,11 @@ class AutopilotRestingTest extends PilotedTest {
             Thread.currentThread().setContextClassLoader(foreign);
             return Map.of(n(1), "n1");
         };
-        cluster.autopilot(peer -> untidy, peer -> pilotOptions);
+        cluster.autopilot(_ -> untidy, _ -> pilotOptions);
         // Another object, because the same one would be read only once.
         @SuppressWarnings("UnnecessaryMethodReference")
         WantedMembers second = untidy::read;
-        further("other").autopilot(peer -> second, peer -> pilotOptions);
+        further("other").autopilot(_ -> second, _ -> pilotOptions);
         boot(1);
 
         run(3_000);
@@ -341,7 +341,7 @@ class AutopilotRestingTest extends PilotedTest {
     void aGroupThatStartsWaitsAlthoughItsSharedSourceHasSettled() {
         piloted(1, 1, 1);
         WantedMembers shared = source(n(1));
-        cluster.autopilot(peer -> shared, peer -> pilotOptions);
+        cluster.autopilot(_ -> shared, _ -> pilotOptions);
         boot(1);
         awaitVoters(1);
 
@@ -370,7 +370,7 @@ class AutopilotRestingTest extends PilotedTest {
         AtomicInteger pollsToOld = new AtomicInteger();
         cluster.transport(
                 (node, transport) -> isOld.get() && node.peer().equals(n(3)) ? withoutPolls(transport) : transport);
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, group, _) -> {
             if (to.equals(n(3)) && group.equals(AutopilotChannel.OF_NODES)) {
                 pollsToOld.incrementAndGet();
             }

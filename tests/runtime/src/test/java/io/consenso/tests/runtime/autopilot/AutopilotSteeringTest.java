@@ -137,7 +137,7 @@ class AutopilotSteeringTest extends PilotedTest {
         formed(4, 1, 2, 3);
         boot(4);
         want(1, 2, 3, 4);
-        PeerId behind = others(leader(), n(4)).get(0);
+        PeerId behind = others(leader(), n(4)).getFirst();
         lists.put(behind, ids(1, 2, 3));
         assertUnchanged(n(1));
         assertThat(replica(leader()).advice().orElseThrow()).contains(behind + " wants [n1, n2, n3];");
@@ -152,7 +152,7 @@ class AutopilotSteeringTest extends PilotedTest {
         List<PeerId> followers = others(leader, n(4));
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((from, _, group, _) ->
                         followers.contains(from) && !group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         run(4_000);
         boot(4);
@@ -207,7 +207,7 @@ class AutopilotSteeringTest extends PilotedTest {
         // The last answers that the leader gets say that the storage is empty.
         simulation
                 .network()
-                .filter((from, to, group, frame) -> from.equals(n(lost))
+                .filter((from, _, group, _) -> from.equals(n(lost))
                                 && !group.equals(GROUP)
                                 && voterSets.size() > 1
                                 && phase(lost) != Phase.EMPTY

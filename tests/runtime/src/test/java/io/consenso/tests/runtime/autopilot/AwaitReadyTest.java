@@ -68,7 +68,7 @@ class AwaitReadyTest extends PilotedTest {
     }
 
     private void reportRefusedConnections() {
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+        cluster.transport((_, inner) -> new ForwardingTransport(inner) {
             @Override
             public Optional<String> connectFailure(PeerId peer) {
                 return cluster.replica(peer).isPresent()

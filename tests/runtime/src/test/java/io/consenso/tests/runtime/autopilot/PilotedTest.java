@@ -43,7 +43,7 @@ abstract class PilotedTest extends ReplicaTest {
     }
 
     void usePilots() {
-        cluster.autopilot(this::source, peer -> pilotOptions);
+        cluster.autopilot(this::source, _ -> pilotOptions);
         voterSets.clear();
         long[] seen = {-1};
         simulation.afterEachEvent(() -> cluster.leader().ifPresent(leader -> {

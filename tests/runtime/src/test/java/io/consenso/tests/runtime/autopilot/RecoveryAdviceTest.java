@@ -221,11 +221,11 @@ class RecoveryAdviceTest extends SitesTest {
 
     private Report recover(PeerId peer, boolean isConfirmed) {
         SimulatedNode node = node(peer);
-        node.program(started -> {});
+        node.program(_ -> {});
         node.restart();
         Report report = cluster.await(
                 node.call(() -> {
-                    try (Node opened = Node.start(node.transport(), self -> node.storage(), node.host())) {
+                    try (Node opened = Node.start(node.transport(), _ -> node.storage(), node.host())) {
                         var survivor = new SurvivingReplica(opened, GROUP, engine());
                         return CompletableFuture.completedFuture(
                                 isConfirmed ? survivor.continueAlone("alice") : survivor.check());

@@ -92,11 +92,11 @@ abstract class SitesTest extends PilotedTest {
     void continueInSecondSite(boolean isTakeOver) {
         SECOND.forEach(cluster::crash);
         SimulatedNode node = node(n(4));
-        node.program(started -> {});
+        node.program(_ -> {});
         node.restart();
         cluster.await(
                 node.call(() -> {
-                    try (Node opened = Node.start(node.transport(), self -> node.storage(), node.host())) {
+                    try (Node opened = Node.start(node.transport(), _ -> node.storage(), node.host())) {
                         var survivor = new SurvivingReplica(opened, GROUP, engine());
                         return CompletableFuture.completedFuture(
                                 isTakeOver ? survivor.takeOver("alice") : survivor.continueAlone("alice"));

@@ -66,7 +66,7 @@ class SlowStandbyTest extends SitesTest {
 
     @Test
     void slowStateMachine() {
-        assertHarmless(peer -> hooks(peer).apply = command -> node(peer).takes(Duration.ofMillis(500)));
+        assertHarmless(peer -> hooks(peer).apply = _ -> node(peer).takes(Duration.ofMillis(500)));
     }
 
     private void assertHarmless(Consumer<PeerId> fault) {
@@ -108,8 +108,7 @@ class SlowStandbyTest extends SitesTest {
         List<CompletableFuture<Bytes>> replies = new ArrayList<>();
         for (int i = 0; i < 100 * seconds; i++) {
             long began = simulation.now();
-            replies.add(send(n(1 + i % 3), COMMAND)
-                    .whenComplete((reply, failure) -> latencies.accept(simulation.now() - began)));
+            replies.add(send(n(1 + i % 3), COMMAND).whenComplete((_, _) -> latencies.accept(simulation.now() - began)));
             run(10);
         }
         replies.forEach(reply -> cluster.await(reply, SOON));

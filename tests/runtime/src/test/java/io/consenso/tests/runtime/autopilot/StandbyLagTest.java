@@ -53,7 +53,7 @@ class StandbyLagTest extends SitesTest {
         assertThat(replica(leader()).toleratedFailures()).hasValue(1);
 
         PeerId old = leader();
-        PeerId next = others(old).get(0);
+        PeerId next = others(old).getFirst();
         cluster.await(cluster.transferLeadership(old, next), SOON);
         run(5_000);
         assertThat(seconds(old)).isZero();
@@ -66,7 +66,7 @@ class StandbyLagTest extends SitesTest {
     @Test
     void theLagOfASlowStandbyIsTheAgeOfItsNextEntry() {
         formSites();
-        hooks(n(4)).apply = command -> node(n(4)).takes(Duration.ofMillis(200));
+        hooks(n(4)).apply = _ -> node(n(4)).takes(Duration.ofMillis(200));
         load(300, 17);
         assertThat(seconds(leader())).isBetween(14.0, 16.5);
     }

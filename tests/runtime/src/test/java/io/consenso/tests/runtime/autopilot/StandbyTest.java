@@ -79,7 +79,7 @@ class StandbyTest extends SitesTest {
             while (simulation.now() < end) {
                 long began = simulation.now();
                 sent.add("c" + sent.size());
-                propose(n(2), sent.get(sent.size() - 1));
+                propose(n(2), sent.getLast());
                 assertThat(Duration.ofNanos(simulation.now() - began)).isLessThan(Duration.ofSeconds(1));
                 run(50);
             }

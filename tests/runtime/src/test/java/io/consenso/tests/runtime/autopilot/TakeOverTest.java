@@ -116,7 +116,7 @@ class TakeOverTest extends SitesTest {
         cutSites();
         continueInSecondSite(true);
         for (int second = 0; second < 11 && !cluster.isHalted(n(1)); second++) {
-            var unused = send(n(1), "c" + second);
+            var _ = send(n(1), "c" + second);
             run(1_000);
         }
         assertFirstSiteHasEnded();
@@ -189,7 +189,7 @@ class TakeOverTest extends SitesTest {
         List<PeerId> voters = List.of(n(1), n(2), n(3));
         options.requestTimeout(Duration.ofSeconds(1));
         prepare(4, 1);
-        cluster.voters(peer -> voters).joining(List.of(n(4))).start();
+        cluster.voters(_ -> voters).joining(List.of(n(4))).start();
         run(5_000);
         cluster.await(cluster.changeMembership(leader(), members -> members.withLearner(n(4), "")), SOON);
         propose(n(1), "first");
@@ -237,7 +237,7 @@ class TakeOverTest extends SitesTest {
         propose(deposed, "opens a session");
         simulation.network().partition(List.of(deposed, n(4), n(5), n(6)));
         for (int i = 0; i < 10; i++) {
-            var unused = send(deposed, "never committed");
+            var _ = send(deposed, "never committed");
             run(20);
         }
         propose(other, "acknowledged");

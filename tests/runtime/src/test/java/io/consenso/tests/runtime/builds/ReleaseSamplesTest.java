@@ -149,7 +149,7 @@ class ReleaseSamplesTest {
     @Test
     void aQueryThatThrowsFailsWithBothAnswers() {
         assertThatThrownBy(() -> committed(Home.HEAP)
-                        .withChangedQueries(Wallets.SCHEMA, wallet -> true)
+                        .withChangedQueries(Wallets.SCHEMA, _ -> true)
                         .verify(Home.HEAP.build(1, Change.FAILING_QUERY)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll("1.0.sample", "the query \"ann\"", "replies 200", "no index");
@@ -189,7 +189,7 @@ class ReleaseSamplesTest {
                         .withChangedQueries(Wallets.SCHEMA, wallet -> !wallet.equals("ann"))
                         .verify(build))
                 .hasMessageContainingAll("the query \"ann\" has another answer", "replies 200", "at version 2");
-        committed(home).withChangedQueries(Wallets.SCHEMA, wallet -> true).verify(build);
+        committed(home).withChangedQueries(Wallets.SCHEMA, _ -> true).verify(build);
     }
 
     @Test

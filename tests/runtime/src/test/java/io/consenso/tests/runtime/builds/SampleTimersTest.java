@@ -60,7 +60,7 @@ class SampleTimersTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

@@ -295,7 +295,7 @@ class StateMachineDriverTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

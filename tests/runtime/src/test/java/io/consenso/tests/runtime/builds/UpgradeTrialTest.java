@@ -310,7 +310,7 @@ class UpgradeTrialTest {
     void theChecksRunOnTheNewBuildAndSeeItsNewCommands() {
         List<Long> tipped = new ArrayList<>();
         ApplicationBuild<Wallets.InHeap> next = ApplicationBuild.of(2, () -> new Wallets.InHeap(Change.CENTS))
-                .withNewRequests(Workload.commands(Wallets.SCHEMA, random -> new Order(Verb.TIP, "waiter", 1)));
+                .withNewRequests(Workload.commands(Wallets.SCHEMA, _ -> new Order(Verb.TIP, "waiter", 1)));
         small(Trial.ofUpgrade(Raft.engine(), ApplicationBuild.of(1, () -> new Wallets.InHeap(Change.NONE)), next))
                 .workload(requests())
                 .digest(wallets -> 1 + wallets.answer("w0"))
@@ -386,11 +386,10 @@ class UpgradeTrialTest {
     void aNewCommandWithoutANewVersionFails() {
         ApplicationBuild<?> next = Home.HEAP
                 .build(1, Change.RENAMED_COMMAND)
-                .withWorkload(
-                        Workload.commands(Wallets.schema(Change.RENAMED_COMMAND), random -> Wallets.deposit("w0", 1)));
+                .withWorkload(Workload.commands(Wallets.schema(Change.RENAMED_COMMAND), _ -> Wallets.deposit("w0", 1)));
         ApplicationBuild<?> old = Home.HEAP
                 .build(1, Change.NONE)
-                .withWorkload(Workload.commands(Wallets.SCHEMA, random -> new Order(Verb.CANCEL, "w0", 0)));
+                .withWorkload(Workload.commands(Wallets.SCHEMA, _ -> new Order(Verb.CANCEL, "w0", 0)));
         Trial<?> trial = small(Trial.ofUpgrade(Raft.engine(), old, next));
         assertThatThrownBy(() -> passes(trial, 8)).hasMessageContainingAll("\"PAY_IN w0 1\"", "the old build on n");
     }
@@ -445,7 +444,7 @@ class UpgradeTrialTest {
 
     private static Workload requests() {
         List<Verb> verbs = List.of(Verb.DEPOSIT, Verb.DEPOSIT, Verb.LATER, Verb.CANCEL, Verb.FAIL);
-        return (random, client) -> {
+        return (random, _) -> {
             String wallet = "w" + random.nextInt(3);
             return random.nextInt(4) == 0
                     ? Workload.Request.query("", Wallets.SCHEMA, wallet)
@@ -505,7 +504,7 @@ class UpgradeTrialTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

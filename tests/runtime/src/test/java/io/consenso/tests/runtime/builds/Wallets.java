@@ -271,7 +271,7 @@ final class Wallets {
             if (change == Change.LARGE_CONVERSION) {
                 throw new IllegalStateException("too many wallets");
             } else if ((change == Change.CENTS || change == Change.BONUS) && version < 2) {
-                amounts.replaceAll((wallet, euros) -> 100 * euros);
+                amounts.replaceAll((_, euros) -> 100 * euros);
             }
             if (change == Change.BONUS && version < 2) {
                 grantBonus(effects(), amounts.size());

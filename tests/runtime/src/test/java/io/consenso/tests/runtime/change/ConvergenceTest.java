@@ -133,7 +133,7 @@ class ConvergenceTest extends BuildsTest {
             begin(3);
         } else {
             PeerId leader = begin(4);
-            PeerId learner = others(leader).get(0);
+            PeerId learner = others(leader).getFirst();
             cluster.await(cluster.changeMembership(leader, members -> members.withLearner(learner, "")), SOON);
         }
         rollOutWithCommands();
@@ -222,7 +222,7 @@ class ConvergenceTest extends BuildsTest {
 
     private void drop(Envelope.Kind kind) {
         simulation.network().unfilter();
-        simulation.network().filter((from, to, group, frame) -> kind.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((_, _, _, frame) -> kind.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
     }
 
     private void replaceDisk(PeerId peer) {

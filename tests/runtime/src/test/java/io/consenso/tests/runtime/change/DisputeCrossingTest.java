@@ -106,7 +106,7 @@ class DisputeCrossingTest extends BuildsTest {
     @Test
     void aRepairEndsTheVerdictWithTheState() {
         PeerId leader = begin(3);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         cluster.machine(odd).hidden = 7;
         checkpoint(odd);
         check();
@@ -125,7 +125,7 @@ class DisputeCrossingTest extends BuildsTest {
     void aLearnerThatDiffersHaltsAloneAndCanGoBack() {
         prepare(4, 1);
         useBuild(N4, Build.ADDS_36, 1);
-        cluster.voters(peer -> others(N4)).joining(List.of(N4)).start();
+        cluster.voters(_ -> others(N4)).joining(List.of(N4)).start();
         runUntil(() -> cluster.leader().isPresent());
         PeerId leader = cluster.leader().orElseThrow();
         cluster.await(cluster.changeMembership(leader, all -> all.withLearner(N4, "")), SOON);
@@ -143,7 +143,7 @@ class DisputeCrossingTest extends BuildsTest {
     void aNewMemberWithAWrongBuildHaltsAndJoinsWithTheFormerOne() {
         prepare(2, 1);
         useBuild(N2, Build.ADDS_36, 1);
-        cluster.voters(peer -> List.of(N1)).joining(List.of(N2)).start();
+        cluster.voters(_ -> List.of(N1)).joining(List.of(N2)).start();
         run(3_000);
         add(N1, 100);
         run(200);
@@ -160,7 +160,7 @@ class DisputeCrossingTest extends BuildsTest {
     @ValueSource(booleans = {false, true})
     void aVerdictIsReachedAndStoredOnFullDisks(boolean areAllFull) {
         PeerId leader = begin(3);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         cluster.machine(odd).balance = 1_000;
         checkpoint(odd);
         (areAllFull ? cluster.peers() : List.of(odd))
@@ -222,7 +222,7 @@ class DisputeCrossingTest extends BuildsTest {
     void aWrongBuildThatStartsInASleepingGroupHalts() {
         options.sleepAfter(Duration.ofSeconds(2));
         PeerId leader = begin(3);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         add(leader, 100);
         run(10_000);
         restart(List.of(odd), Build.ADDS_36, 1);
@@ -238,7 +238,7 @@ class DisputeCrossingTest extends BuildsTest {
     @Test
     void aThirdMemberDecidesADisputeBetweenTwo() {
         prepare(3, 1);
-        cluster.voters(peer -> others(N3)).joining(List.of(N3)).start();
+        cluster.voters(_ -> others(N3)).joining(List.of(N3)).start();
         run(5_000);
         add(N1, 1);
         upgrade(N2, Build.ADDS_36, 1);

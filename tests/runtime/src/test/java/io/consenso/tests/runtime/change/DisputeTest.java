@@ -22,7 +22,7 @@ class DisputeTest extends BuildsTest {
     @CsvSource({"false, 1", "false, 2", "true, 1", "true, 2"})
     void aRolloutStopsAtTheFirstNodeWhichCanGoBack(boolean leads, int version) {
         PeerId old = begin(3);
-        PeerId first = others(old).get(0);
+        PeerId first = others(old).getFirst();
         upgrade(first, Build.ADDS_36, version);
         lead(leads ? first : old);
         assertThat(add(old, 100)).isEqualTo(101);
@@ -52,7 +52,7 @@ class DisputeTest extends BuildsTest {
     void aMajorityOfNewBuildsDoesNotHaltTheOldOne(boolean oldLeads) {
         PeerId old = begin(3);
         others(old).forEach(peer -> upgrade(peer, Build.ADDS_36, 2));
-        lead(oldLeads ? old : others(old).get(0));
+        lead(oldLeads ? old : others(old).getFirst());
         add(old, 100);
         run(10_000);
 
@@ -127,7 +127,7 @@ class DisputeTest extends BuildsTest {
     @ValueSource(booleans = {false, true})
     void aVerdictOutlivesRestartsUntilTheStateIsRight(boolean isInSnapshot) {
         PeerId leader = begin(3);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         cluster.machine(odd).hidden = 7;
         if (isInSnapshot) {
             checkpoint(odd);
@@ -152,7 +152,7 @@ class DisputeTest extends BuildsTest {
     void aCopyThatNoCheckHasConfirmedIsNoSecondOpinionOnTheState() {
         options.trailingEntries(0);
         PeerId wrong = begin(3);
-        PeerId copy = others(wrong).get(0);
+        PeerId copy = others(wrong).getFirst();
         cluster.crash(copy);
         cluster.machine(wrong).hidden = 7;
         add(wrong, 1);
@@ -171,7 +171,7 @@ class DisputeTest extends BuildsTest {
     void aCrashDuringTheRestoreDoesNotMakeACopyASecondOpinion() {
         options.trailingEntries(0);
         PeerId wrong = begin(3);
-        PeerId copy = others(wrong).get(0);
+        PeerId copy = others(wrong).getFirst();
         cluster.crash(copy);
         cluster.machine(wrong).hidden = 7;
         add(wrong, 1);
@@ -191,7 +191,7 @@ class DisputeTest extends BuildsTest {
     @Test
     void aCheckFromBeforeTheStartIsNotRepeated() {
         PeerId leader = begin(3);
-        PeerId switched = others(leader).get(0);
+        PeerId switched = others(leader).getFirst();
         check();
         run(3_000);
         cluster.crash(switched);

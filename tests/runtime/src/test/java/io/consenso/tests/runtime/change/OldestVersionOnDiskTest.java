@@ -53,14 +53,16 @@ class OldestVersionOnDiskTest extends ClusterTest<OldestVersionOnDiskTest.Number
 
         @Override
         protected List<MigrationStep> migrationSteps() {
-            return migrates ? List.of(MigrationStep.index(2, indexes.get(0))) : List.of();
+            return migrates ? List.of(MigrationStep.index(2, indexes.getFirst())) : List.of();
         }
 
         @Override
         protected String apply(String number, Tables tables, CommandContext<String, Bytes> context) {
             tables.put(table, number, Long.valueOf(number));
             return tables.scan(
-                            tables.version() < 2 ? table.all() : indexes.get(0).all())
+                            tables.version() < 2
+                                    ? table.all()
+                                    : indexes.getFirst().all())
                     .map(Map.Entry::getKey)
                     .collect(Collectors.joining(" "));
         }
@@ -77,7 +79,7 @@ class OldestVersionOnDiskTest extends ClusterTest<OldestVersionOnDiskTest.Number
         int version = options.build().version();
         Table<String, Long> table = Table.of("numbers", Codec.UTF8, oldest == 1 ? DECIMAL : Codec.LONG);
         if (oldest < version) {
-            table = table.convertedIn(2, Codec.LONG, (key, value) -> value, (key, value) -> value);
+            table = table.convertedIn(2, Codec.LONG, (_, value) -> value, (_, value) -> value);
         }
         TableIndex<Long, String, Long> index = table.index("by-value", long.class, value -> value);
         var numbers = new Numbers(table, version == 1 ? List.of() : List.of(index), oldest < version);
@@ -155,7 +157,7 @@ class OldestVersionOnDiskTest extends ClusterTest<OldestVersionOnDiskTest.Number
                 throw new UncheckedIOException(e);
             }
         });
-        cluster.voters(peer -> List.of(first)).joining(others(first)).start();
+        cluster.voters(_ -> List.of(first)).joining(others(first)).start();
         runUntil(() -> cluster.leader().isPresent());
         assertThat(add(1, "9")).isEqualTo("9 10");
         for (PeerId peer : others(first)) {

@@ -30,7 +30,7 @@ class PlainRepliesTest extends ReplicaTest {
 
     private PeerId startDiffering(int size) {
         PeerId leader = start(size);
-        cluster.peers().forEach(peer -> hooks(peer).reply = reply -> Bytes.ofLong(++replies));
+        cluster.peers().forEach(peer -> hooks(peer).reply = _ -> Bytes.ofLong(++replies));
         propose(leader, "a");
         run(500);
         propose(leader, "b");
@@ -114,7 +114,7 @@ class PlainRepliesTest extends ReplicaTest {
     void snapshotsAreTakenAndAMemberFetchesOne() {
         options.snapshotEvery(5, 1 << 20, Duration.ofHours(1)).trailingEntries(0);
         PeerId leader = startDiffering(3);
-        PeerId absent = others(leader).get(0);
+        PeerId absent = others(leader).getFirst();
         cluster.crash(absent);
         proposeMany(leader, 100, "x");
         run(1_000);
@@ -133,7 +133,7 @@ class PlainRepliesTest extends ReplicaTest {
         restartAll();
         assertThat(cluster.halted())
                 .hasSize(size)
-                .allSatisfy((peer, cause) -> assertThat(cause).hasMessageContainingAll("'b'", "the rejection"));
+                .allSatisfy((_, cause) -> assertThat(cause).hasMessageContainingAll("'b'", "the rejection"));
 
         rejectOnAll("");
         restartAll();
@@ -145,7 +145,7 @@ class PlainRepliesTest extends ReplicaTest {
     @CsvSource({"8000, 8", "40, 100000", "1, 2200000"})
     void aRejectionHaltsAlsoIfTheSealHasNoRoomForItsCall(int count, int replyBytes) {
         PeerId only = start(1);
-        hooks(only).reply = reply -> Bytes.wrap(new byte[replyBytes]);
+        hooks(only).reply = _ -> Bytes.wrap(new byte[replyBytes]);
         IntStream.rangeClosed(1, count)
                 .mapToObj(i -> send(only, i == count ? "last" : "x"))
                 .toList()
@@ -218,9 +218,9 @@ class PlainRepliesTest extends ReplicaTest {
         PeerId leader = start(3);
         proposeMany(leader, 10, "a");
         run(30_000);
-        PeerId changed = others(leader).get(0);
+        PeerId changed = others(leader).getFirst();
         cluster.crash(changed);
-        hooks(changed).reply = reply -> Bytes.ofLong(-1);
+        hooks(changed).reply = _ -> Bytes.ofLong(-1);
         restart(changed);
         return changed;
     }
@@ -242,10 +242,10 @@ class PlainRepliesTest extends ReplicaTest {
         PeerId leader = start(3);
         proposeMany(leader, 10, "a");
         run(1_000);
-        PeerId changed = others(leader).get(0);
+        PeerId changed = others(leader).getFirst();
         for (int start = 0; start < 3; start++) {
             stop(changed, stopsCleanly);
-            hooks(changed).reply = reply -> Bytes.ofLong(-1);
+            hooks(changed).reply = _ -> Bytes.ofLong(-1);
             restart(changed);
             run(3_000);
             propose(leader, "b");
@@ -259,15 +259,15 @@ class PlainRepliesTest extends ReplicaTest {
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void aMemberWhoseRepliesHaveAlwaysDifferedIsReadyThroughRestarts(boolean isLeader, boolean stopsCleanly) {
         PeerId leader = start(3);
-        PeerId odd = isLeader ? leader : others(leader).get(0);
-        hooks(odd).reply = reply -> Bytes.ofLong(-1);
+        PeerId odd = isLeader ? leader : others(leader).getFirst();
+        hooks(odd).reply = _ -> Bytes.ofLong(-1);
         assertAllServe();
         assertThat(replica(odd).divergences()).anyMatch(found -> found.replica().equals(odd) && found.isOutvoted());
 
         for (int round = 0; round < 2; round++) {
             for (PeerId peer : cluster.peers()) {
                 stop(peer, stopsCleanly);
-                propose(others(peer).get(0), "missed");
+                propose(others(peer).getFirst(), "missed");
                 restart(peer);
                 run(5_000);
                 assertAllServe();
@@ -308,7 +308,7 @@ class PlainRepliesTest extends ReplicaTest {
         run(5_000);
         assertThat(replica(changed).health().isReady()).isFalse();
 
-        cluster.peers().forEach(peer -> hooks(peer).reply = reply -> Bytes.ofLong(++replies));
+        cluster.peers().forEach(peer -> hooks(peer).reply = _ -> Bytes.ofLong(++replies));
         assertAllServe();
     }
 }

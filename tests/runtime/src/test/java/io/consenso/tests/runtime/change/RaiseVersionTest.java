@@ -85,7 +85,7 @@ class RaiseVersionTest extends BuildsTest {
     void onlyAnAdministratorRaisesTheVersion() {
         options.servesClients(true).autoRaiseVersion(false);
         begin(3);
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+        cluster.transport((_, inner) -> new ForwardingTransport(inner) {
             @Override
             public boolean mayAdminister(PeerId peer) {
                 return false;

@@ -31,13 +31,13 @@ class RemedyTest extends BuildsTest {
     @Test
     void aMemberThatLagsTakesNoSideAgainstTheOldBuild() {
         PeerId old = begin(5);
-        PeerId lagging = others(old).get(0);
+        PeerId lagging = others(old).getFirst();
         List<PeerId> upgraded = others(old, lagging);
         upgraded.forEach(peer -> upgrade(peer, Build.ADDS_36, 2));
         lead(old);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, _, frame) ->
                         to.equals(lagging) && Envelope.Kind.ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         add(old, 100);
         run(5_000);
@@ -52,7 +52,7 @@ class RemedyTest extends BuildsTest {
     @Test
     void anUpgradeOfTheOthersDoesNotEndAVerdict() {
         PeerId leader = begin(3);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         cluster.machine(odd).balance = 1_000;
         checkpoint(odd);
         add(leader, 1);
@@ -185,11 +185,11 @@ class RemedyTest extends BuildsTest {
 
     private void recover(PeerId peer) {
         SimulatedNode node = node(peer);
-        node.program(started -> {});
+        node.program(_ -> {});
         node.restart();
         cluster.await(
                 node.call(() -> {
-                    try (Node opened = Node.start(node.transport(), self -> node.storage(), node.host())) {
+                    try (Node opened = Node.start(node.transport(), _ -> node.storage(), node.host())) {
                         return CompletableFuture.completedFuture(
                                 new SurvivingReplica(opened, GROUP, engine()).continueAlone("alice"));
                     } catch (IOException e) {
@@ -205,7 +205,7 @@ class RemedyTest extends BuildsTest {
     @Test
     void oneEntryCorrectsTheSealOfAnEntryWithoutOutcomes() {
         PeerId right = begin(3);
-        PeerId wrong = others(right).get(0);
+        PeerId wrong = others(right).getFirst();
         upgrade(wrong, Build.THROWS_AT_EXPIRY, 1);
         lead(wrong);
         Client client = openClient();
@@ -225,7 +225,7 @@ class RemedyTest extends BuildsTest {
     @Test
     void theSealOfAWithdrawnBuildDoesNotHideItsCorrection() {
         PeerId old = begin(3);
-        PeerId first = others(old).get(0);
+        PeerId first = others(old).getFirst();
         upgrade(first, Build.ADDS_36, 2);
         lead(first);
         add(old, 100);

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     private static final int OTHER_STEP = 1_000_000;
 
-    private BiPredicate<PeerId, String> differs = (peer, command) -> false;
-    private BiConsumer<PeerId, String> onApply = (peer, command) -> {};
+    private BiPredicate<PeerId, String> differs = (_, _) -> false;
+    private BiConsumer<PeerId, String> onApply = (_, _) -> {};
 
     /** Gives each command the next number. */
     final class Numbering implements StateMachine {
@@ -106,8 +106,8 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
 
     @Override
     public void forget() {
-        differs = (peer, command) -> false;
-        onApply = (peer, command) -> {};
+        differs = (_, _) -> false;
+        onApply = (_, _) -> {};
     }
 
     @ParameterizedTest
@@ -118,9 +118,9 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
             assertThat(cluster.halted())
                     .as("seed %d", seed)
                     .hasSize(size)
-                    .allSatisfy((peer, cause) -> assertThat(cause).hasMessageContaining("acknowledged with"));
+                    .allSatisfy((_, cause) -> assertThat(cause).hasMessageContaining("acknowledged with"));
 
-            differs = (peer, command) -> false;
+            differs = (_, _) -> false;
             restart(cluster.peers());
             for (PeerId peer : cluster.peers()) {
                 last(peer);
@@ -163,7 +163,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         for (int i = 0; acknowledged.size() < wanted; i++) {
             assertThat(i).as("commands without a reply").isLessThan(10_000);
             String command = "c" + i;
-            var unused = caller.apply(command).thenAccept(reply -> acknowledged.put(reply.toLong(), command));
+            var _ = caller.apply(command).thenAccept(reply -> acknowledged.put(reply.toLong(), command));
             simulation.runUntil(() -> acknowledged.size() >= wanted, Duration.ofNanos(random.nextInt(3_000_000)));
         }
         simulation.run(Duration.ofNanos(seed % 2 == 0 ? random.nextInt(2_000_000) : 0));
@@ -174,7 +174,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         simulation.network().options(LinkOptions.reliable());
 
         String last = acknowledged.lastEntry().getValue();
-        differs = (peer, command) -> command.equals(last);
+        differs = (_, command) -> command.equals(last);
         // A snapshot with the other outcome would end the way back.
         cluster.options(options.build().toBuilder()
                 .snapshotEvery(1, 1, Duration.ofMillis(1))
@@ -197,7 +197,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
             mend();
 
             String last = acknowledged.lastEntry().getValue();
-            differs = (peer, command) -> command.equals(last);
+            differs = (_, command) -> command.equals(last);
             restart(cluster.peers());
             run(5_000);
             for (PeerId peer : cluster.peers()) {
@@ -208,7 +208,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
                 }
             }
 
-            differs = (peer, command) -> false;
+            differs = (_, _) -> false;
             restart(cluster.peers());
             for (PeerId peer : cluster.peers()) {
                 propose(peer, "the last one of " + peer);
@@ -231,7 +231,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
             PeerId peer = cluster.peers().get(random.nextInt(size));
             String command = "c" + i;
             if (node(peer).isUp() && cluster.replica(peer).isPresent()) {
-                var unused = (random.nextBoolean() ? remote.apply(command) : send(peer, command))
+                var _ = (random.nextBoolean() ? remote.apply(command) : send(peer, command))
                         .thenAccept(reply -> acknowledged.put(reply.toLong(), command));
             }
             Duration pause = Duration.ofNanos(random.nextInt(random.nextBoolean() ? 3_000_000 : 100_000_000));
@@ -304,8 +304,8 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @Test
     void aReplicaThatDiffersHaltsWithoutGivingItsReply() {
         options.haltOnDivergence(true);
-        PeerId odd = others(begin(3, 1)).get(0);
-        differs = (peer, command) -> peer.equals(odd);
+        PeerId odd = others(begin(3, 1)).getFirst();
+        differs = (peer, _) -> peer.equals(odd);
         CompletableFuture<Bytes> reply = send(odd, "a");
         run(5_000);
 
@@ -316,8 +316,8 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @Test
     void aReplicaThatAcceptsDifferencesGivesItsReply() {
         options.haltOnDivergence(false);
-        PeerId odd = others(begin(3, 1)).get(0);
-        differs = (peer, command) -> peer.equals(odd);
+        PeerId odd = others(begin(3, 1)).getFirst();
+        differs = (peer, _) -> peer.equals(odd);
 
         assertThat(propose(odd, "a")).isEqualTo(OTHER_STEP);
     }
@@ -337,8 +337,8 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     void aFetchedSnapshotReplacesAHeldReply() {
         options.trailingEntries(0);
         PeerId leader = beginWithLateSeals();
-        PeerId odd = others(leader).get(0);
-        differs = (peer, command) -> peer.equals(odd);
+        PeerId odd = others(leader).getFirst();
+        differs = (peer, _) -> peer.equals(odd);
         CompletableFuture<Bytes> reply = sendAndIsolate(odd, "a");
         propose(leader, "b");
         others(odd).forEach(this::checkpoint);
@@ -351,7 +351,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
 
     @Test
     void aLeaderSealsASnapshotThatEndsBeforeItsSeal() {
-        PeerId waiting = others(beginWithLateSeals()).get(0);
+        PeerId waiting = others(beginWithLateSeals()).getFirst();
         CompletableFuture<Bytes> reply = sendAndIsolate(waiting, "a");
         others(waiting).forEach(this::checkpoint);
         cluster.options(options.build());
@@ -367,8 +367,8 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     void aCommandWhoseSessionExpiresBeforeItsSealIsNotAppliedAgain() {
         options.sessionTtl(Duration.ofMillis(15));
         PeerId leader = begin(3, 1);
-        PeerId follower = others(leader).get(0);
-        onApply = (peer, command) -> {
+        PeerId follower = others(leader).getFirst();
+        onApply = (peer, _) -> {
             if (peer.equals(leader)) {
                 node(leader).takes(Duration.ofMillis(200));
             }
@@ -384,7 +384,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     void aSealInTheEntryThatEndsTheSessionStillReleasesTheReply() {
         options.sessionTtl(Duration.ofMillis(15));
         PeerId leader = beginWithLateSeals();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         CompletableFuture<Bytes> first = send(follower, "a");
         run(30);
         assertThat(first).isNotDone();
@@ -418,7 +418,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         run(1_000);
         assertThat(replies).allSatisfy(reply -> assertThat(reply).isCompleted());
 
-        differs = (peer, command) -> command.equals("slow");
+        differs = (_, command) -> command.equals("slow");
         restart(List.of(only));
         runUntil(() -> cluster.isHalted(only));
     }
@@ -429,7 +429,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         PeerId leader = begin(size, 1);
         Function<String, CompletableFuture<Bytes>> caller = isRemote ? openClient() : command -> send(leader, command);
         cluster.await(caller.apply("opens the session"), SOON);
-        onApply = (peer, command) -> node(peer).takes(Duration.ofMillis(500));
+        onApply = (peer, _) -> node(peer).takes(Duration.ofMillis(500));
         cluster.peers().forEach(peer -> node(peer).disk().lowOnSpace(true));
 
         assertThat(cluster.await(caller.apply("a"), SOON).toLong()).isEqualTo(2);
@@ -468,12 +468,12 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         run(4_000);
         rollBack(faulty);
 
-        assertThat(reply.exceptionally(unknown -> Bytes.ofLong(1))
+        assertThat(reply.exceptionally(_ -> Bytes.ofLong(1))
                         .getNow(Bytes.ofLong(1))
                         .toLong())
                 .isEqualTo(1);
-        assertThat(propose(faulty.get(0), "b")).isEqualTo(2);
-        assertThat(overruled(faulty.get(0))).isEmpty();
+        assertThat(propose(faulty.getFirst(), "b")).isEqualTo(2);
+        assertThat(overruled(faulty.getFirst())).isEmpty();
 
         PeerId emptied = cluster.peer(2);
         replaceDisk(emptied);
@@ -485,7 +485,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     void withoutTheOptionAnOverruledReplyIsListedAlsoAfterTheRollback(int upgraded) {
         options.replyAfterSeal(false).haltOnDivergence(true);
         List<PeerId> faulty = rollOutFaultyBuild(upgraded, false);
-        PeerId leader = faulty.get(0);
+        PeerId leader = faulty.getFirst();
         propose(leader, "a");
         assertThat(propose(leader, "odd")).isGreaterThan(OTHER_STEP);
         long index = cluster.status(leader).appliedIndex();
@@ -502,7 +502,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void repliesContinueWhileTheLastOldBuildIsDown(boolean hasWitness) {
-        PeerId leader = rollOutFaultyBuild(hasWitness ? 1 : 2, hasWitness).get(0);
+        PeerId leader = rollOutFaultyBuild(hasWitness ? 1 : 2, hasWitness).getFirst();
         cluster.crash(cluster.peer(hasWitness ? 2 : 3));
         propose(leader, "a");
         run(3_000);
@@ -515,7 +515,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @Test
     void aReplyWaitsForSlowFollowers() {
         PeerId leader = begin(3, 1);
-        onApply = (peer, command) -> node(peer).takes(Duration.ofMillis(peer.equals(leader) ? 0 : 300));
+        onApply = (peer, _) -> node(peer).takes(Duration.ofMillis(peer.equals(leader) ? 0 : 300));
         CompletableFuture<Bytes> reply = send(leader, "a");
         run(200);
 
@@ -543,13 +543,13 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
 
         assertThat(propose(old, "odd")).isEqualTo(1);
         rollBack(faulty);
-        assertThat(propose(faulty.get(0), "b")).isEqualTo(2);
+        assertThat(propose(faulty.getFirst(), "b")).isEqualTo(2);
     }
 
     @Test
     void aLeaderThatDiffersFromTheSameBuildGivesNoReply() {
         PeerId leader = begin(3, 1);
-        differs = (peer, command) -> peer.equals(leader);
+        differs = (peer, _) -> peer.equals(leader);
         CompletableFuture<Bytes> reply = send(leader, "a");
         run(11_000);
 
@@ -560,8 +560,8 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     void twoStrictVotersThatDifferReplyAgainOnceOneIsRebuilt() {
         options.haltOnDivergence(true);
         PeerId leader = beginThree(true);
-        PeerId odd = others(leader).get(0);
-        differs = (peer, command) -> peer.equals(odd);
+        PeerId odd = others(leader).getFirst();
+        differs = (peer, _) -> peer.equals(odd);
         CompletableFuture<Bytes> reply = send(leader, "a");
         run(11_000);
         assertThat(reply).isCompletedExceptionally();
@@ -577,8 +577,8 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     void aVoterAndAWitnessReplyWithoutTheOtherVoter(boolean losesLeader, boolean isSilent) {
         options.haltOnDivergence(true);
         PeerId leader = beginThree(true);
-        PeerId lost = losesLeader ? leader : others(leader).get(0);
-        PeerId left = others(lost).get(0);
+        PeerId lost = losesLeader ? leader : others(leader).getFirst();
+        PeerId left = others(lost).getFirst();
         propose(left, "a");
         run(200);
         if (isSilent) {
@@ -596,12 +596,12 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @Test
     void aFollowerWithoutTheOptionDelaysNoReply() {
         options.replyAfterSeal(false);
-        PeerId changed = others(begin(3, 1)).get(0);
+        PeerId changed = others(begin(3, 1)).getFirst();
         cluster.options(options.replyAfterSeal(true).build());
         restart(List.of(changed));
         run(3_000);
         handOverTo(changed);
-        cluster.crash(others(changed).get(0));
+        cluster.crash(others(changed).getFirst());
         propose(changed, "opens the session");
 
         assertQuickReply(changed);
@@ -610,7 +610,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @Test
     void aGroupSleepsAfterAReplyAndRepliesWhenItWakes() {
         options.sleepAfter(Duration.ofSeconds(2));
-        PeerId follower = others(begin(3, 1)).get(0);
+        PeerId follower = others(begin(3, 1)).getFirst();
         propose(follower, "a");
         run(20_000);
         long sent = simulation.network().sent();
@@ -623,7 +623,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @Test
     void aReplicaThatGoesOnReplyingListsOneLineForADifference() {
         options.replyAfterSeal(false).haltOnDivergence(false);
-        PeerId leader = rollOutFaultyBuild(1, false).get(0);
+        PeerId leader = rollOutFaultyBuild(1, false).getFirst();
         Function<String, CompletableFuture<Bytes>> remote = openClient();
         for (int i = 0; i < 20; i++) {
             cluster.await(remote.apply("odd"), SOON);
@@ -655,7 +655,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         cluster.options(options.version(2).build());
         restart(faulty);
         run(5_000);
-        handOverTo(faulty.get(0));
+        handOverTo(faulty.getFirst());
         return faulty;
     }
 
@@ -680,7 +680,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     }
 
     private void rollBack(List<PeerId> faulty) {
-        differs = (peer, command) -> false;
+        differs = (_, _) -> false;
         cluster.options(options.version(1).build());
         restart(faulty);
         run(8_000);
@@ -711,14 +711,14 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
 
     /** Sends a command, and cuts its replica off when that applies it. */
     private CompletableFuture<Bytes> sendAndIsolate(PeerId caller, String command) {
-        onApply = (peer, applied) -> {
+        onApply = (peer, _) -> {
             if (peer.equals(caller)) {
                 simulation.network().isolate(caller);
             }
         };
         CompletableFuture<Bytes> reply = send(caller, command);
         runUntil(() -> cluster.machine(caller).last() > 0);
-        onApply = (peer, applied) -> {};
+        onApply = (_, _) -> {};
         return reply;
     }
 

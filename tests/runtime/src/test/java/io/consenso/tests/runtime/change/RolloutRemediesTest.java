@@ -29,7 +29,7 @@ class RolloutRemediesTest extends BuildsTest {
 
     private void assertNewDiskGets(long balance) {
         assertAllServe(balance);
-        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).get(0));
+        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).getFirst());
         assertAllServe(balance);
     }
 
@@ -95,7 +95,7 @@ class RolloutRemediesTest extends BuildsTest {
         options.version(1);
         prepare(3, 2);
         PeerId first = cluster.peer(1);
-        cluster.joining(others(first)).voters(peer -> List.of(first)).storage((node, storage) -> {
+        cluster.joining(others(first)).voters(_ -> List.of(first)).storage((node, storage) -> {
             try {
                 if (node.peer().equals(first)) {
                     Backup.restore(new ByteArrayInputStream(backup.toByteArray()), storage, GROUP, first);

@@ -51,7 +51,7 @@ class SealTest extends BuildsTest {
 
         assertThat(cluster.halted())
                 .hasSize(size)
-                .allSatisfy((peer, cause) -> assertThat(cause).hasMessageContainingAll("'100'", "cannot decode it"));
+                .allSatisfy((_, cause) -> assertThat(cause).hasMessageContainingAll("'100'", "cannot decode it"));
         restart(cluster.peers(), Build.FIRST, 1);
         assertAllServe(101);
     }
@@ -112,7 +112,7 @@ class SealTest extends BuildsTest {
             PeerId leader = begin(3);
             add(leader, 100);
             cluster.crash(leader);
-            add(others(leader).get(0), 1);
+            add(others(leader).getFirst(), 1);
             restart(List.of(leader), Build.FIRST, 1);
             assertAllServe(102);
 
@@ -134,7 +134,7 @@ class SealTest extends BuildsTest {
     @Test
     void aMemberThatWasDownDoesNotHelpAWrongBuildToAMajority() {
         PeerId leader = begin(3);
-        cluster.crash(others(leader).get(0));
+        cluster.crash(others(leader).getFirst());
         add(leader, 100);
         run(1_000);
         restart(cluster.peers(), Build.ADDS_36, 1);
@@ -148,7 +148,7 @@ class SealTest extends BuildsTest {
     @Test
     void aMemberThatReceivesTheSealAfterItsStartTakesNoSnapshotBeforeIt() {
         PeerId leader = begin(3);
-        PeerId late = others(leader).get(0);
+        PeerId late = others(leader).getFirst();
         add(leader, 100);
         // The member starts again within the 50 ms before the seal.
         run(2);
@@ -164,7 +164,7 @@ class SealTest extends BuildsTest {
     @Test
     void aPlannedStopTakesNoSnapshotOfAReplayedOutcomeWithoutASeal() {
         PeerId leader = begin(3);
-        PeerId late = others(leader).get(0);
+        PeerId late = others(leader).getFirst();
         add(leader, 100);
         // The member starts again within the 50 ms before the seal.
         run(2);

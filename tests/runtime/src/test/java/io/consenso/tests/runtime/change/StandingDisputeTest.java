@@ -112,7 +112,7 @@ class StandingDisputeTest extends BuildsTest {
     void aMajorityOfNewBuildsStaysUnreadyAfterARestartWhileTheOldOneIsDown() {
         PeerId old = begin(3);
         others(old).forEach(peer -> upgrade(peer, Build.ADDS_36, 2));
-        lead(others(old).get(0));
+        lead(others(old).getFirst());
         add(old, 100);
         run(3_000);
         cluster.crash(old);
@@ -132,7 +132,7 @@ class StandingDisputeTest extends BuildsTest {
     @ValueSource(booleans = {false, true})
     void aDisputeWithAMemberThatWasAddedOutlivesARestartUntilItIsRemoved(boolean isVoter) {
         prepare(2, 1);
-        cluster.voters(peer -> List.of(RIGHT)).joining(List.of(WRONG)).start();
+        cluster.voters(_ -> List.of(RIGHT)).joining(List.of(WRONG)).start();
         run(3_000);
         add(RIGHT, 1);
         cluster.await(

@@ -204,7 +204,7 @@ class SupportedVersionsTest extends ClusterTest<SupportedVersionsTest.Counter> {
             // The migration waits two election timeouts for the silent member.
             run(4_000);
             assertThat(others(first)).as(() -> cluster.describe()).allMatch(this::isReady);
-            assertThat(cluster.await(send(others(first).get(0), "x"), SOON).toLong())
+            assertThat(cluster.await(send(others(first).getFirst(), "x"), SOON).toLong())
                     .isEqualTo(2);
         }
     }
@@ -214,7 +214,7 @@ class SupportedVersionsTest extends ClusterTest<SupportedVersionsTest.Counter> {
         start(3, 1);
         count();
         restartAll(1, 2);
-        PeerId early = others(cluster.awaitLeader(SOON)).get(0);
+        PeerId early = others(cluster.awaitLeader(SOON)).getFirst();
         useBuild(2, 2);
         cluster.options(options.build()).replaceDisk(early);
         run(15_000);
@@ -306,7 +306,7 @@ class SupportedVersionsTest extends ClusterTest<SupportedVersionsTest.Counter> {
         run(1_000);
         assertAllRefuse("backup");
 
-        cluster.storage((node, storage) -> storage);
+        cluster.storage((_, storage) -> storage);
         options.autoRaiseVersion(false);
         restartAll(1, 2);
         assertThat(count()).isEqualTo(2);

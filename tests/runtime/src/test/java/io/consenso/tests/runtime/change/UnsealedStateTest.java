@@ -64,7 +64,7 @@ class UnsealedStateTest extends BuildsTest {
     void aSnapshotThatIsDueAtAWrongEntryKeepsTheWayBack() {
         options.snapshotEvery(1, 1 << 20, Duration.ofHours(1));
         PeerId old = begin(3);
-        PeerId first = others(old).get(0);
+        PeerId first = others(old).getFirst();
         upgrade(first, Build.ADDS_36, 2);
         lead(old);
         add(old, 100);
@@ -86,7 +86,7 @@ class UnsealedStateTest extends BuildsTest {
             run(1);
         }
 
-        assertThat(answers.get(answers.size() - 1)).isNotDone();
+        assertThat(answers.getLast()).isNotDone();
         assertThat(cluster.peers())
                 .allSatisfy(peer -> assertThat(cluster.status(peer).snapshotIndex())
                         .isGreaterThan(cluster.status(peer).appliedIndex() / 2));
@@ -112,7 +112,7 @@ class UnsealedStateTest extends BuildsTest {
             run(1);
         }
 
-        assertThat(answers.get(answers.size() - 1)).isNotDone();
+        assertThat(answers.getLast()).isNotDone();
         assertThat(health(leader).isReady()).isFalse();
         assertThat(cluster.status(leader).snapshotIndex()).isGreaterThan(disputed);
     }
@@ -121,7 +121,7 @@ class UnsealedStateTest extends BuildsTest {
     void aCapturedStateIsReleasedIfItsSealDoesNotCome() {
         options.snapshotEvery(1, 1 << 20, Duration.ofHours(1));
         PeerId leader = begin(3);
-        PeerId waiting = others(leader).get(0);
+        PeerId waiting = others(leader).getFirst();
         add(leader, 100);
         run(2);
         long index = cluster.status(waiting).appliedIndex();

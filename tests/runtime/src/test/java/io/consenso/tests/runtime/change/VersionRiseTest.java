@@ -45,7 +45,7 @@ class VersionRiseTest extends BuildsTest {
             checkpoint(peer);
             upgrade(peer, Build.ADDS_36, 2);
         }
-        lead(others(last).get(0));
+        lead(others(last).getFirst());
         restart(List.of(last), Build.ADDS_36, 2);
         run(10_000);
         assertThat(cluster.halted()).containsOnlyKeys(last);
@@ -72,7 +72,7 @@ class VersionRiseTest extends BuildsTest {
     @ValueSource(booleans = {false, true})
     void anOutcomeWhoseSealIsLostBeforeTheRiseIsStillSealed(boolean isAlsoLostAfterIt) {
         PeerId leader = begin(3);
-        PeerId last = others(leader).get(0);
+        PeerId last = others(leader).getFirst();
         others(last).forEach(peer -> upgrade(peer, Build.FIRST, 2));
         lead(leader);
         losesIdleSeals = true;
@@ -98,10 +98,10 @@ class VersionRiseTest extends BuildsTest {
 
     /** To the runtime, an entry with only a seal that the engine drops is like one that it refuses. */
     private <M> EngineFactory<M> losing(EngineFactory<M> factory) {
-        return ForwardingEngine.around(factory, (boot, engine) -> new ForwardingEngine<M>(engine) {
+        return ForwardingEngine.around(factory, (_, engine) -> new ForwardingEngine<M>(engine) {
             @Override
             public void propose(List<Engine.Proposal> proposals) {
-                if (!losesIdleSeals || !isOnlySeal(proposals.get(0).payload())) {
+                if (!losesIdleSeals || !isOnlySeal(proposals.getFirst().payload())) {
                     super.propose(proposals);
                 }
             }

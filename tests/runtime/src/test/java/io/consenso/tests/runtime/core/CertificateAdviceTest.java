@@ -17,7 +17,7 @@ class CertificateAdviceTest extends ReplicaTest {
     @Test
     void aReplicaStaysReadyAndAdvisesWhileARenewedCertificateWaits() {
         prepare(1, 1);
-        cluster.transport((node, transport) -> new ForwardingTransport(transport) {
+        cluster.transport((_, transport) -> new ForwardingTransport(transport) {
             @Override
             public Optional<String> certificateProblem() {
                 return problem;

@@ -39,7 +39,7 @@ class CoreAloneTest extends EngineTest {
     void commandsAndReadsSurviveCrashesAndNetworkFaults() {
         Set<FaultKind> injected = EnumSet.noneOf(FaultKind.class);
         for (int seed = 1; seed <= Seeds.share(50); seed++) {
-            try (CoreGroup group = new CoreGroup(seed, engine(), loop -> List.of())) {
+            try (CoreGroup group = new CoreGroup(seed, engine(), _ -> List.of())) {
                 injected.addAll(runAndCheck(group));
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
@@ -108,7 +108,7 @@ class CoreAloneTest extends EngineTest {
         for (CoreGroup.Member member : group.running()) {
             assertThat(group.await(clients.query(0, member))).isEqualTo(applied);
         }
-        return group.running().get(0).machine();
+        return group.running().getFirst().machine();
     }
 
     private static void checkHistory(History history, List<Bytes> applied) {
@@ -171,8 +171,8 @@ class CoreAloneTest extends EngineTest {
                 return;
             }
             CoreGroup.Member member = running.get(random.nextInt(running.size()));
-            var unused = (random.nextBoolean() ? propose(client, member) : query(client, member))
-                    .whenComplete((reply, failure) -> sendSoon(client));
+            var _ = (random.nextBoolean() ? propose(client, member) : query(client, member))
+                    .whenComplete((_, _) -> sendSoon(client));
         }
 
         CompletableFuture<Bytes> propose(int client, CoreGroup.Member member) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when a feature may append an entry. */
 class FeatureEntriesTest {
     @AutoClose
-    private final CoreGroup group = new CoreGroup(1, Raft.engine(), loop -> List.of());
+    private final CoreGroup group = new CoreGroup(1, Raft.engine(), _ -> List.of());
 
     private final CoreGroup.Member leader = group.awaitLeader();
 

@@ -36,8 +36,7 @@ final class Alarms extends RocksStateMachine<String, Bytes, String, String> {
 
     @Override
     protected List<MigrationStep> migrationSteps() {
-        return List.of(
-                MigrationStep.convert(2, TOKENS, TOKENS, (name, token) -> token), MigrationStep.drop(2, DROPPED));
+        return List.of(MigrationStep.convert(2, TOKENS, TOKENS, (_, token) -> token), MigrationStep.drop(2, DROPPED));
     }
 
     @Override
@@ -53,7 +52,7 @@ final class Alarms extends RocksStateMachine<String, Bytes, String, String> {
                     for (int i = 0; i < Integer.parseInt(words[1]); i++) {
                         context.schedule("t" + i, 0, "count");
                     }
-                } catch (IOError e) {
+                } catch (IOError _) {
                     mistakes.accept("the disk has failed");
                     return "";
                 }

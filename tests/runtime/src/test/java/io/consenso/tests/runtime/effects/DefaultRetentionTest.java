@@ -72,7 +72,7 @@ class DefaultRetentionTest extends RemindersTest {
 
     @Test
     void anIdleReplicaDropsEventsWhenItsVolumeFillsAndStillAgreesWithTheOthers() {
-        machines = peer -> new Noise();
+        machines = _ -> new Noise();
         PeerId leader = startOnVolumes(2);
         emitMebibytes(leader, 22);
 
@@ -86,11 +86,11 @@ class DefaultRetentionTest extends RemindersTest {
 
     @Test
     void aFullVolumeKeepsWhatANamedConsumerNeeds() {
-        machines = peer -> new Noise();
+        machines = _ -> new Noise();
         PeerId only = startOnVolumes(1);
         var isDown = new AtomicBoolean(true);
         node(only)
-                .run(() -> replica(only).consume("outbox", event -> {
+                .run(() -> replica(only).consume("outbox", _ -> {
                     if (isDown.get()) {
                         throw new IOException("the broker is down");
                     }

@@ -61,7 +61,7 @@ class DiskConsumerTest extends RemindersTest {
     void aLeaderWithAShortRetentionAndAFetchedSnapshotHasTheBacklog() {
         options.feedRetentionBytes(5_000).feedRetention(Duration.ofMillis(1));
         PeerId leader = startConsuming(3);
-        PeerId away = others(leader).get(0);
+        PeerId away = others(leader).getFirst();
         emit(leader, 0, 50);
         run(300);
         isFailing = true;
@@ -121,7 +121,7 @@ class DiskConsumerTest extends RemindersTest {
         assertThatThrownBy(() -> execute(leader, "nothing")).isInstanceOf(ConsensusException.NoSpace.class);
 
         Admin admin = client().admin();
-        cluster.await(node(REMOTE).call(() -> admin.removeConsumer("outbox").thenApply(done -> true)), SOON);
+        cluster.await(node(REMOTE).call(() -> admin.removeConsumer("outbox").thenApply(_ -> true)), SOON);
         run(1_000);
 
         for (PeerId peer : cluster.peers()) {
@@ -154,7 +154,7 @@ class DiskConsumerTest extends RemindersTest {
         consume(others(leader));
         emit(leader, 0, 200);
 
-        cluster.await(cluster.transferLeadership(leader, others(leader).get(0)), SOON);
+        cluster.await(cluster.transferLeadership(leader, others(leader).getFirst()), SOON);
         run(1_000);
 
         assertThat(texts()).isEqualTo(numbers(0, 200));

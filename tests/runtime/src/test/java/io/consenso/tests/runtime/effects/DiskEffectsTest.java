@@ -65,7 +65,7 @@ class DiskEffectsTest extends RemindersTest {
         static Wrapper earlier() {
             List<Class<?>> known = List.of(DiskState.class, ViewableState.class, EffectSource.class);
             return new Wrapper((type, feature) -> known.contains(type)
-                    ? proxy(type, (self, method, arguments) -> method.invoke(feature, arguments))
+                    ? proxy(type, (_, method, arguments) -> method.invoke(feature, arguments))
                     : null);
         }
 
@@ -81,7 +81,7 @@ class DiskEffectsTest extends RemindersTest {
         static Wrapper nesting() {
             return new Wrapper((type, feature) -> type != DiskState.class
                     ? feature
-                    : proxy(type, (self, method, arguments) -> {
+                    : proxy(type, (_, method, arguments) -> {
                         if (method.getName().matches("open|capture")) {
                             arguments[0] =
                                     Files.createDirectories((Path) arguments[0]).resolve("inner");
@@ -94,7 +94,7 @@ class DiskEffectsTest extends RemindersTest {
         static Wrapper losing(Family family) {
             return new Wrapper((type, feature) -> type != DiskState.class
                     ? feature
-                    : proxy(type, (self, method, arguments) -> {
+                    : proxy(type, (_, method, arguments) -> {
                         if (!method.getName().equals("open")) {
                             return method.invoke(feature, arguments);
                         }
@@ -109,7 +109,7 @@ class DiskEffectsTest extends RemindersTest {
         private static ReservedRows without(Family family, ReservedRows rows) {
             return proxy(
                     ReservedRows.class,
-                    (self, method, arguments) -> method.getName().matches("put|append") && arguments[0] == family
+                    (_, method, arguments) -> method.getName().matches("put|append") && arguments[0] == family
                             ? null
                             : method.invoke(rows, arguments));
         }
@@ -185,7 +185,7 @@ class DiskEffectsTest extends RemindersTest {
     @Test
     void timersAndEventsSurviveARestartAndReachAMemberThatWasAway() {
         PeerId leader = start(3);
-        PeerId away = others(leader).get(0);
+        PeerId away = others(leader).getFirst();
         execute(leader, "plan replaced 5 20000 0");
         Recorder waiting = subscribe(away, EventPosition.FIRST);
         simulation.network().isolate(away);
@@ -221,7 +221,7 @@ class DiskEffectsTest extends RemindersTest {
 
     @Test
     void bothStayInTheHeapWhileSnapshotsAreStreams() {
-        machines = peer -> new Reminders.OnDisk(2);
+        machines = _ -> new Reminders.OnDisk(2);
         PeerId only = start(1);
         execute(only, "plan t 3 60000 0");
         checkpoint(only);
@@ -239,13 +239,13 @@ class DiskEffectsTest extends RemindersTest {
     @Test
     void aBuildThatWouldLoseThemIsRefused() {
         for (String command : List.of("plan t 1 3600000 0", "many 0 100 100")) {
-            machines = peer -> new Reminders.OnDisk(1);
+            machines = _ -> new Reminders.OnDisk(1);
             PeerId only = start(1);
             execute(only, command);
             checkpoint(only);
             for (StateMachine build :
                     List.of(new Reminders.OnDisk(2), Wrapper.nesting(), Wrapper.hiding(EffectSource.class))) {
-                machines = peer -> build;
+                machines = _ -> build;
                 node(only).kill();
                 cluster.restart(only);
                 run(100);
@@ -267,7 +267,7 @@ class DiskEffectsTest extends RemindersTest {
         run(3_000);
         assertThat(cluster.halted()).isEmpty();
 
-        machines = peer -> Wrapper.earlier();
+        machines = _ -> Wrapper.earlier();
         restartAll();
         run(60_000);
 
@@ -291,7 +291,7 @@ class DiskEffectsTest extends RemindersTest {
 
     @Test
     void theOptionsOfATableDoNotReachTheirRows() {
-        machines = peer -> new HashIndexed();
+        machines = _ -> new HashIndexed();
         PeerId only = start(1);
 
         execute(only, "later");

@@ -26,7 +26,7 @@ class DiskTimersCrossingTest extends RemindersTest {
     private final List<String> mistakes = new ArrayList<>();
 
     DiskTimersCrossingTest() {
-        machines = peer -> new Alarms(mistakes::add);
+        machines = _ -> new Alarms(mistakes::add);
         options.feedBytesMax(256);
     }
 
@@ -47,7 +47,7 @@ class DiskTimersCrossingTest extends RemindersTest {
     /** Lets all timers fire. Each has done so once, and in the same order on all members. */
     private void assertAllFire() {
         List<PeerId> members = cluster.peersWithData();
-        PeerId first = members.get(0);
+        PeerId first = members.getFirst();
         run(5_000);
         execute(first, "change 0");
         for (int round = 0; round < 8 && !timers(first, "").isEmpty(); round++) {
@@ -78,7 +78,7 @@ class DiskTimersCrossingTest extends RemindersTest {
         cluster.witnesses(cluster.peer(3)).start();
         runUntil(() -> cluster.leader().isPresent());
         for (PeerId away : cluster.peersWithData()) {
-            PeerId other = others(away, cluster.peer(3)).get(0);
+            PeerId other = others(away, cluster.peer(3)).getFirst();
             change(other, 2);
             node(away).kill();
             change(other, 4);
@@ -93,7 +93,7 @@ class DiskTimersCrossingTest extends RemindersTest {
     @Test
     void aMigrationKeepsThemWhileItReplacesAndDropsTables() {
         PeerId leader = start(3);
-        PeerId away = others(leader).get(0);
+        PeerId away = others(leader).getFirst();
         change(leader, 10);
         cluster.peers().forEach(this::checkpoint);
         cluster.options(options.version(2).build());
@@ -111,7 +111,7 @@ class DiskTimersCrossingTest extends RemindersTest {
     @Test
     void aRepairReplacesThemWithTheDamagedState() throws IOException {
         PeerId leader = start(3);
-        PeerId damaged = others(leader).get(0);
+        PeerId damaged = others(leader).getFirst();
         for (boolean isAtStart : List.of(false, true)) {
             change(leader, 5);
             checkpoint(damaged);
@@ -133,7 +133,7 @@ class DiskTimersCrossingTest extends RemindersTest {
     @Test
     void anErrorOfTheDiskHaltsTheMemberAlthoughTheCommandCatchesIt() throws IOException {
         PeerId leader = start(3);
-        PeerId damaged = others(leader).get(0);
+        PeerId damaged = others(leader).getFirst();
         execute(leader, "change 300");
         run(1_000);
         checkpoint(damaged);

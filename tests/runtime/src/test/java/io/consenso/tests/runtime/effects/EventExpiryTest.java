@@ -33,7 +33,7 @@ class EventExpiryTest extends ExpiryGroupTest {
     private boolean isFailing = true;
 
     private PeerId start(boolean isOnDisk, Duration retention) {
-        machines = peer -> isOnDisk ? new Reminders.OnDisk(1) : new Reminders.InHeap();
+        machines = _ -> isOnDisk ? new Reminders.OnDisk(1) : new Reminders.InHeap();
         // With a disk, all but the last few events leave the heap.
         options.feedBytesMax(isOnDisk ? 1_000 : 1 << 20).feedRetention(retention);
         return start(3);
@@ -117,7 +117,7 @@ class EventExpiryTest extends ExpiryGroupTest {
                 .forEach(
                         peer -> node(peer).clock().stepWall(Duration.ofHours(32).minusSeconds(10 * 30 + 20)));
 
-        erase(others(leader).get(0));
+        erase(others(leader).getFirst());
 
         assertKept(20, 100);
         assertThat(check().stream().map(digest -> digest.value()).distinct()).hasSize(1);
@@ -127,7 +127,7 @@ class EventExpiryTest extends ExpiryGroupTest {
     @ValueSource(booleans = {true, false})
     void aConsumerHoldsExpiredEventsAndAnErasureSaysSo(boolean isOnDisk) {
         PeerId leader = start(isOnDisk, Duration.ofMinutes(1));
-        FeedHandler<String> handler = event -> {
+        FeedHandler<String> handler = _ -> {
             if (isFailing) {
                 throw new IOException("the webhook is down");
             }
@@ -152,7 +152,7 @@ class EventExpiryTest extends ExpiryGroupTest {
     @Test
     void aGroupIsSilentWhileAConsumerHoldsARunThatHasJustExpired() {
         PeerId leader = start(true, Duration.ofDays(1));
-        FeedHandler<String> failing = event -> {
+        FeedHandler<String> failing = _ -> {
             throw new IOException("the webhook is down");
         };
         node(leader).run(() -> replica(leader).typed(Reminders.SCHEMA).consume("outbox", failing));
@@ -167,7 +167,7 @@ class EventExpiryTest extends ExpiryGroupTest {
     @Test
     void anErasureIsRefusedIfAMemberLacksTheRetention() {
         PeerId leader = start(false, Duration.ofMinutes(1));
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         cluster.options(ReplicaOptions.defaults());
         node(odd).kill();
         cluster.restart(odd);
@@ -180,7 +180,7 @@ class EventExpiryTest extends ExpiryGroupTest {
 
     @Test
     void anErasureNeedsNoSealOnFullDisksAndTheLaterSealLacksTheReply() {
-        machines = peer -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
         PeerId leader = start(3);
         execute(leader, "nothing");
         run(1_000);
@@ -200,7 +200,7 @@ class EventExpiryTest extends ExpiryGroupTest {
 
     @Test
     void anErasureCountsTheEventsOfABurstThatAreNotInAFileYet() {
-        machines = peer -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
         options.feedBytesMax(64 << 10).feedRetention(Duration.ofMinutes(1));
         PeerId only = start(1);
         subscribe(only, EventPosition.FIRST);
@@ -213,7 +213,7 @@ class EventExpiryTest extends ExpiryGroupTest {
 
     @Test
     void eventsThatWereStoredWithoutARetentionGoWithinAnHourAndAnErasureSaysWhen() {
-        machines = peer -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
         options.feedBytesMax(1 << 20);
         PeerId leader = start(3);
         trickle(leader, 0, 6, 25 * MINUTE);
@@ -232,7 +232,7 @@ class EventExpiryTest extends ExpiryGroupTest {
 
     @Test
     void theEventsOfABurstExpireWhenItHasEnded() {
-        machines = peer -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
         options.feedRetention(Duration.ofSeconds(10));
         PeerId only = start(1);
         Recorder waiting = subscribe(only, EventPosition.FIRST);

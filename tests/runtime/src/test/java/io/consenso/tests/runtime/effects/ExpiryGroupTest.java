@@ -62,7 +62,7 @@ abstract class ExpiryGroupTest extends RemindersTest {
     boolean grantsAWrite() {
         long before = lastIndex();
         PeerId leader = cluster.awaitLeader(SOON);
-        var unused = node(leader).call(() -> replica(leader).admin().removeConsumer("unknown"));
+        var _ = node(leader).call(() -> replica(leader).admin().removeConsumer("unknown"));
         run(1_000);
         return lastIndex() > before;
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests large entries, restored feeds and the list of timers, with a state in the heap. */
 class HeapEffectsTest extends RemindersTest {
     HeapEffectsTest() {
-        machines = peer -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
     }
 
     @Test
@@ -45,7 +45,7 @@ class HeapEffectsTest extends RemindersTest {
     /** Returns whether the directory of the storage is used for the events of a large entry. */
     private boolean usesStorageForALargeEntry(Path directory, long freeBytes) {
         prepare(1, 1);
-        cluster.storage((node, storage) -> new ForwardingStorage(storage) {
+        cluster.storage((_, storage) -> new ForwardingStorage(storage) {
             @Override
             public Optional<Path> stateDirectory(String group) {
                 return Optional.of(directory);
@@ -176,13 +176,14 @@ class HeapEffectsTest extends RemindersTest {
         execute(leader, "plan a 3 60000 0");
         execute(leader, "plan b 600 60000 0");
         execute(leader, "lease c 50000");
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
 
         assertThat(timers(follower, "b"))
                 .map(WaitingTimer::name)
                 .isEqualTo(numbers(0, 600).stream().map(i -> "b" + i).sorted().toList());
         assertThat(timers(follower, "c")).containsExactly(new WaitingTimer("c", true, 50_000, Bytes.ofUtf8("emit c")));
-        assertThat(timers(follower, "").get(0).millis() - node(leader).host().wallMillis())
+        assertThat(timers(follower, "").getFirst().millis()
+                        - node(leader).host().wallMillis())
                 .isBetween(55_000L, 60_000L);
     }
 }

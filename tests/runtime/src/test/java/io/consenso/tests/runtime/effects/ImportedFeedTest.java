@@ -19,10 +19,10 @@ class ImportedFeedTest extends RemindersTest {
     @ValueSource(ints = {1, 2})
     void noEventIsReportedAsLost(int version) {
         options.version(version);
-        machines = any -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
         prepare(1, 1);
         PeerId peer = cluster.peer(1);
-        cluster.storage((node, storage) -> {
+        cluster.storage((_, storage) -> {
                     try {
                         Backup.importState(InputStream.nullInputStream(), storage, GROUP, peer, version);
                         return storage;

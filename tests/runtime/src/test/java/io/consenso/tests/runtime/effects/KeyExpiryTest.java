@@ -36,7 +36,7 @@ class KeyExpiryTest extends ExpiryGroupTest {
 
         @Override
         protected Optional<String> idempotencyKey(String command, int version) {
-            return Optional.of(command).filter(any -> command.startsWith("<"));
+            return Optional.of(command).filter(_ -> command.startsWith("<"));
         }
 
         @Override
@@ -54,7 +54,7 @@ class KeyExpiryTest extends ExpiryGroupTest {
     }
 
     KeyExpiryTest() {
-        machines = peer -> new Keyed();
+        machines = _ -> new Keyed();
         options.version(2);
     }
 
@@ -175,7 +175,7 @@ class KeyExpiryTest extends ExpiryGroupTest {
             execute(leader, "<key-" + number + ">");
             run(3_000);
         }
-        node(others(leader).get(0)).disk().lowOnSpace(true);
+        node(others(leader).getFirst()).disk().lowOnSpace(true);
 
         run(11 * MINUTE);
 
@@ -206,7 +206,7 @@ class KeyExpiryTest extends ExpiryGroupTest {
         run(9 * MINUTE + 100);
         assertKeys("<key-expired>", "<key-kept>");
 
-        long index = cluster.await(beginErasure(others(leader).get(0)), SOON);
+        long index = cluster.await(beginErasure(others(leader).getFirst()), SOON);
 
         for (PeerId peer : cluster.peers()) {
             node(peer).kill();

@@ -52,7 +52,7 @@ class LateSubscribersTest extends RemindersTest {
     @Test
     void aSubscriberHasOneReadInTheQueueOfASlowDisk() {
         prepare(1, 1);
-        PeerId only = cluster.host((node, host) -> new SlowReads(host)).start().awaitLeader(SOON);
+        PeerId only = cluster.host((_, host) -> new SlowReads(host)).start().awaitLeader(SOON);
         run(1_000);
         emit(only, 0, 100);
         Recorder late = subscribe(only, EventPosition.FIRST);
@@ -70,7 +70,7 @@ class LateSubscribersTest extends RemindersTest {
     @Test
     void theNextEventsAreReadBeforeTheSubscriberAsksForThem() {
         prepare(1, 1);
-        PeerId only = cluster.host((node, host) -> new SlowReads(host)).start().awaitLeader(SOON);
+        PeerId only = cluster.host((_, host) -> new SlowReads(host)).start().awaitLeader(SOON);
         run(1_000);
         execute(only, "many 0 3 1000000");
         Recorder late = subscribe(only, EventPosition.FIRST, 1);
@@ -91,7 +91,7 @@ class LateSubscribersTest extends RemindersTest {
 
     @Test
     void aBlockedSubscriberHoldsOnlyItsPageOfALargeEntry() {
-        machines = peer -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
         PeerId only = start(1);
         subscribe(only, EventPosition.FIRST, 1);
         execute(only, "many 0 300 1000");

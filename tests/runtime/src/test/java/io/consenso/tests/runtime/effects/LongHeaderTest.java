@@ -18,10 +18,10 @@ class LongHeaderTest extends RemindersTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void eventsAndTimersSurviveAFetchARestartAndARestore(boolean isOnDisk) {
-        machines = peer -> isOnDisk ? new Reminders.OnDisk(1) : new Reminders.InHeap();
+        machines = _ -> isOnDisk ? new Reminders.OnDisk(1) : new Reminders.InHeap();
         options.feedBytesMax(2 << 20);
         PeerId leader = start(3);
-        PeerId absent = others(leader).get(0);
+        PeerId absent = others(leader).getFirst();
         node(absent).kill();
         execute(leader, "plan a 3 600000 0");
         execute(leader, "many 0 100 10000");

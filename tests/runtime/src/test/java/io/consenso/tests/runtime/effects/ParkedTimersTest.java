@@ -81,22 +81,22 @@ class ParkedTimersTest extends RemindersTest {
 
     @Test
     void aTimerThatMeetsAnUndecodableRowIsKept() {
-        machines = any -> new RowReader(Table.of("rows", Codec.LONG, FAULTY));
+        machines = _ -> new RowReader(Table.of("rows", Codec.LONG, FAULTY));
         PeerId peer = start(3);
         execute(peer, "write");
         run(30_000);
-        correctAndReplaceADisk(peer, 1, any -> new RowReader(Table.of("rows", Codec.LONG, CORRECT)));
+        correctAndReplaceADisk(peer, 1, _ -> new RowReader(Table.of("rows", Codec.LONG, CORRECT)));
     }
 
     @Test
     void aRestoredGroupResumesTheTimerAfterAMigration() {
-        machines = any -> new RowReader(Table.of("rows", Codec.LONG, FAULTY));
+        machines = _ -> new RowReader(Table.of("rows", Codec.LONG, FAULTY));
         execute(start(1), "write");
         run(30_000);
         byte[] backup = backup();
         options.version(2);
-        machines = any -> new RowReader(Table.of("rows", Codec.LONG, CORRECT)
-                .convertedIn(2, CORRECT, (key, old) -> old + "!", (key, row) -> row.replace("!", "")));
+        machines = _ -> new RowReader(Table.of("rows", Codec.LONG, CORRECT)
+                .convertedIn(2, CORRECT, (_, old) -> old + "!", (_, row) -> row.replace("!", "")));
         PeerId peer = restore(backup, 2);
         run(10_000);
         assertThat(subscribe(peer, EventPosition.FIRST).texts).containsExactly("0!");
@@ -104,22 +104,22 @@ class ParkedTimersTest extends RemindersTest {
 
     @Test
     void timersOfAMachineWithoutAnAdmissionCodecAreKept() {
-        machines = any -> new Reminders.InHeap(CORRECT);
+        machines = _ -> new Reminders.InHeap(CORRECT);
         PeerId peer = start(3);
         execute(peer, "plan a 2 20000 0");
         run(1_000);
-        deploy(any -> new ForwardingState(new Reminders.InHeap(FAULTY)) {
+        deploy(_ -> new ForwardingState(new Reminders.InHeap(FAULTY)) {
             @Override
             public Bytes apply(Command command) {
                 return Bytes.ofUtf8(super.apply(command).toUtf8().strip());
             }
         });
-        correctAndReplaceADisk(peer, 2, any -> new Reminders.InHeap(CORRECT));
+        correctAndReplaceADisk(peer, 2, _ -> new Reminders.InHeap(CORRECT));
     }
 
     @Test
     void aTimerThatFailsAgainStopsNothingAndCanBeCancelled() {
-        machines = any -> new Reminders.InHeap(FAULTY);
+        machines = _ -> new Reminders.InHeap(FAULTY);
         PeerId peer = start(1);
         execute(peer, "plan a 1 100 0");
         run(1_000);

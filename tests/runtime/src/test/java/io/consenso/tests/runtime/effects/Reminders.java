@@ -92,7 +92,7 @@ final class Reminders {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override

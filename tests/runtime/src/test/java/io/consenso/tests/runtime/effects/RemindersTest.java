@@ -38,7 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 abstract class RemindersTest extends ClusterTest<StateMachine> {
     static final PeerId REMOTE = PeerId.of("remote");
 
-    Function<PeerId, StateMachine> machines = peer -> new Reminders.OnDisk(1);
+    Function<PeerId, StateMachine> machines = _ -> new Reminders.OnDisk(1);
     private final List<StateMachine> created = new ArrayList<>();
     private Client client;
 
@@ -166,7 +166,7 @@ abstract class RemindersTest extends ClusterTest<StateMachine> {
     List<WaitingTimer> timers(PeerId peer, String prefix) {
         List<WaitingTimer> all = new ArrayList<>();
         while (true) {
-            String after = all.isEmpty() ? null : all.get(all.size() - 1).name();
+            String after = all.isEmpty() ? null : all.getLast().name();
             List<WaitingTimer> page =
                     cluster.await(node(peer).call(() -> replica(peer).timers(prefix, after)), SOON);
             assertThat(page).hasSizeLessThanOrEqualTo(256);
@@ -215,7 +215,7 @@ abstract class RemindersTest extends ClusterTest<StateMachine> {
                 throw new UncheckedIOException(e);
             }
         });
-        cluster.voters(peer -> List.of(first)).joining(List.of(cluster.peer(2))).start();
+        cluster.voters(_ -> List.of(first)).joining(List.of(cluster.peer(2))).start();
         runUntil(() -> cluster.leader().isPresent());
         return first;
     }

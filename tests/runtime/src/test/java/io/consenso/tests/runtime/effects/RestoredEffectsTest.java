@@ -32,7 +32,7 @@ class RestoredEffectsTest extends RemindersTest {
     @ParameterizedTest
     @CsvSource({"false,false", "false,true", "true,false", "true,true"})
     void overdueTimersFireAndSubscribersGoOn(boolean isOnDisk, boolean hasSnapshot) {
-        machines = peer -> isOnDisk ? new Reminders.OnDisk(1) : new Reminders.InHeap();
+        machines = _ -> isOnDisk ? new Reminders.OnDisk(1) : new Reminders.InHeap();
         options.archive(archive);
         PeerId leader = start(1);
         execute(leader, "emit a");
@@ -69,7 +69,7 @@ class RestoredEffectsTest extends RemindersTest {
     /** A position without a history would stay valid after another restore, and skip new events. */
     @Test
     void anEarlySubscriberGetsPositionsOfTheNewHistory() {
-        machines = peer -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
         options.archive(archive);
         execute(start(1), "emit a");
         run(3_000);

@@ -23,7 +23,7 @@ class UndecodableEventsTest extends RemindersTest {
 
     @Test
     void aConsumerWaitsForABuildThatDecodesTheEvent() {
-        machines = any -> new Reminders.InHeap();
+        machines = _ -> new Reminders.InHeap();
         PeerId peer = start(1);
         execute(peer, "emit a");
         execute(peer, "emit 12345678");

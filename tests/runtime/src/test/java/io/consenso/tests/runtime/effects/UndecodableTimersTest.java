@@ -26,7 +26,7 @@ class UndecodableTimersTest extends RemindersTest {
             }
             return text;
         });
-        machines = peer -> isOnDisk ? new Reminders.OnDisk(1, codec) : new Reminders.InHeap(codec);
+        machines = _ -> isOnDisk ? new Reminders.OnDisk(1, codec) : new Reminders.InHeap(codec);
     }
 
     private void deployWithout(String unknown) {

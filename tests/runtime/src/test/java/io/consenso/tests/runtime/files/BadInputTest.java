@@ -156,7 +156,7 @@ class BadInputTest extends ClusterTest<BadInputTest.Inventory> {
             for (String failure : failures) {
                 CompletableFuture<Bytes> query = ask(leader, failure);
                 CompletableFuture<String> read =
-                        cluster.call(leader, replica -> replica.read(TableView.class, view -> parse(failure)));
+                        cluster.call(leader, replica -> replica.read(TableView.class, _ -> parse(failure)));
                 CompletableFuture<Bytes> asked =
                         remote.call(() -> client.get().query(Bytes.ofUtf8(failure), ReadMode.LINEARIZABLE));
                 assertThatThrownBy(() -> cluster.await(asked, SOON)).isInstanceOf(ConsensusException.Rejected.class);
@@ -176,7 +176,7 @@ class BadInputTest extends ClusterTest<BadInputTest.Inventory> {
 
     @Test
     void anErrorThatRocksDbSeesInAQueryHaltsItsReplica() throws IOException {
-        PeerId follower = others(startWithRow()).get(0);
+        PeerId follower = others(startWithRow()).getFirst();
         cluster.awaitConverged(SOON);
         checkpoint(follower);
         for (Path file : RecordingDisk.filesIn(node(follower).disk().stateDirectory(GROUP))) {

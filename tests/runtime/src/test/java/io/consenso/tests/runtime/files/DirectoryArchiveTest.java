@@ -22,7 +22,7 @@ class DirectoryArchiveTest extends DirectoryTest {
     private final MemoryArchiveStore store = new MemoryArchiveStore();
 
     private ArchivedHistory history() throws IOException {
-        return new Archive(store).histories(GROUP).get(0);
+        return new Archive(store).histories(GROUP).getFirst();
     }
 
     @Test
@@ -56,7 +56,7 @@ class DirectoryArchiveTest extends DirectoryTest {
     void anUploadThatHangsGivesItsFilesBackToAFullDisk() throws IOException {
         options.archive(store);
         PeerId leader = start(1);
-        store.setFaults((call, key) -> {
+        store.setFaults((_, key) -> {
             if (key.contains("/chunks/")) {
                 node(leader).takes(Duration.ofDays(100));
             }
@@ -70,7 +70,7 @@ class DirectoryArchiveTest extends DirectoryTest {
         run(3_000);
         assertThat(parts(leader)).contains("capture");
         node(leader).disk().lowOnSpace(true);
-        var unused = send(leader, "finds the disk full");
+        var _ = send(leader, "finds the disk full");
         run(5_000);
         assertThat(parts(leader)).doesNotContain("capture");
     }
@@ -79,7 +79,7 @@ class DirectoryArchiveTest extends DirectoryTest {
     void anotherLeaderUploadsNoFileThatItHasFetched() throws IOException {
         options.archive(store).archiveRetention(Duration.ofSeconds(40));
         PeerId leader = start(3);
-        PeerId late = others(leader).get(0);
+        PeerId late = others(leader).getFirst();
         cluster.awaitConverged(SOON);
         node(late).kill();
         append(leader, 40, 2_000);

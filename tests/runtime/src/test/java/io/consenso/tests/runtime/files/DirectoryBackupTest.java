@@ -43,7 +43,7 @@ class DirectoryBackupTest extends DirectoryTest {
             }
             return recorded(node.peer(), storage);
         });
-        cluster.voters(peer -> List.of(first)).joining(List.of(cluster.peer(2))).start();
+        cluster.voters(_ -> List.of(first)).joining(List.of(cluster.peer(2))).start();
         runUntil(() -> cluster.replica(first).isPresent());
         return first;
     }

@@ -39,13 +39,13 @@ class DirectoryDamageTest extends DirectoryTest {
         append(leader, 4, 1_100_000);
         cluster.awaitConverged(SOON);
         cluster.peers().forEach(this::compact);
-        return others(leader).get(0);
+        return others(leader).getFirst();
     }
 
     @Test
     void aChangedLinkedFileIsFoundInTheBackgroundAndTheStateIsReplaced() throws IOException {
         PeerId leader = startWithSnapshots(3, Duration.ofSeconds(1));
-        for (PeerId peer : List.of(others(leader).get(0), others(leader).get(0), leader)) {
+        for (PeerId peer : List.of(others(leader).getFirst(), others(leader).getFirst(), leader)) {
             changeFirstByte(stored(peer, "c0"));
 
             runUntil(() -> damage(peer).isPresent());
@@ -84,7 +84,7 @@ class DirectoryDamageTest extends DirectoryTest {
     @Test
     void aLinkedFileThatHasGrownIsFoundByTheNextSnapshot() throws IOException {
         PeerId leader = startWithSnapshots(3, Duration.ZERO);
-        Files.writeString(cluster.machine(leader).segments().get(0), "more\n", StandardOpenOption.APPEND);
+        Files.writeString(cluster.machine(leader).segments().getFirst(), "more\n", StandardOpenOption.APPEND);
 
         assertThatThrownBy(() -> checkpoint(leader)).hasStackTraceContaining("has changed");
 
@@ -95,7 +95,7 @@ class DirectoryDamageTest extends DirectoryTest {
     void aFileThatIsDamagedBeforeItsFirstCaptureIsNotStored() throws IOException {
         PeerId leader = start(3);
         append(leader, 5, 10);
-        changeFirstByte(cluster.machine(leader).segments().get(0));
+        changeFirstByte(cluster.machine(leader).segments().getFirst());
 
         assertThatThrownBy(() -> checkpoint(leader)).hasStackTraceContaining("segments/1000 of the state is damaged");
 
@@ -109,7 +109,7 @@ class DirectoryDamageTest extends DirectoryTest {
         append(only, 4, 10);
         changeFirstByte(cluster.machine(only).segments().get(2));
 
-        var unused = cluster.checkpoint(only);
+        var _ = cluster.checkpoint(only);
         runUntil(() -> cluster.halted().containsKey(only));
 
         assertThat(cluster.halted().get(only)).hasMessageContaining("segments/1002");
@@ -149,7 +149,7 @@ class DirectoryDamageTest extends DirectoryTest {
         PeerId leader = start(3);
         PeerId follower = leaveBehind(leader, 9);
         changeFirstByte(stored(leader, "c4"));
-        simulation.network().cut(follower, others(leader, follower).get(0));
+        simulation.network().cut(follower, others(leader, follower).getFirst());
 
         restart(follower);
 
@@ -169,7 +169,7 @@ class DirectoryDamageTest extends DirectoryTest {
         node(follower).kill();
         changeFirstByte(part.get().orElseThrow());
         List<Path> damaged = new ArrayList<>();
-        disk(follower).step = (call, path) -> {
+        disk(follower).step = (_, path) -> {
             if (Files.isRegularFile(path) && Files.readString(path).startsWith("?")) {
                 damaged.add(path);
             }
@@ -187,7 +187,7 @@ class DirectoryDamageTest extends DirectoryTest {
         PeerId leader = start(3);
         PeerId follower = leaveBehind(leader, 81);
         // Only the member from which a file has come knows it by the same name.
-        simulation.network().cut(follower, others(leader, follower).get(0));
+        simulation.network().cut(follower, others(leader, follower).getFirst());
         restart(follower);
         assertIntact();
         node(follower).kill();
@@ -207,7 +207,7 @@ class DirectoryDamageTest extends DirectoryTest {
         prepare(3);
         cluster.options(options.trailingEntries(8).build());
         PeerId leader = cluster.start().awaitLeader(SOON);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         append(leader, 9, 10);
         cluster.awaitConverged(SOON);
         others(follower).forEach(this::checkpoint);
@@ -242,7 +242,7 @@ class DirectoryDamageTest extends DirectoryTest {
 
     @Test
     void aDamagedHeadIsRepaired() throws IOException {
-        PeerId follower = others(startWithSnapshots(3, Duration.ZERO)).get(0);
+        PeerId follower = others(startWithSnapshots(3, Duration.ZERO)).getFirst();
         node(follower).kill();
         node(follower).disk().damageSnapshot(GROUP);
 
@@ -260,12 +260,12 @@ class DirectoryDamageTest extends DirectoryTest {
         changeFirstByte(stored(follower, "c0"));
         restart(follower);
         assertThat(damage(follower)).isEmpty();
-        hooks(follower).step = (call, path) -> {
+        hooks(follower).step = (_, _) -> {
             throw new IOException("wrong checksum in a segment");
         };
         append(cluster.awaitLeader(SOON), 1, 10);
         runUntil(() -> cluster.isHalted(follower));
-        hooks(follower).step = (call, path) -> {};
+        hooks(follower).step = (_, _) -> {};
 
         restart(follower);
 

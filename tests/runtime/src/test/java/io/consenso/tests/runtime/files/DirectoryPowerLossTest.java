@@ -21,7 +21,7 @@ class DirectoryPowerLossTest extends DirectoryTest {
     private void failPowerAt(int step, PeerId peer) {
         assertThat(step).as("steps of something that never ends").isLessThan(100);
         stepsLeft = step;
-        FileJournal.Step counting = (call, path) -> count(peer);
+        FileJournal.Step counting = (_, _) -> count(peer);
         hooks(peer).step = counting;
         disk(peer).step = counting;
         onChunk = () -> count(peer);
@@ -59,7 +59,7 @@ class DirectoryPowerLossTest extends DirectoryTest {
 
     private boolean captureWithPowerFailureAt(int step) throws IOException {
         PeerId leader = start(2);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         append(leader, 5, 10);
         compact(leader);
         append(leader, 4, 10);
@@ -98,7 +98,7 @@ class DirectoryPowerLossTest extends DirectoryTest {
         PeerId leader = start(3);
         append(leader, 1, 10);
         cluster.awaitConverged(SOON);
-        compact(others(leader).get(0));
+        compact(others(leader).getFirst());
         PeerId follower = leaveBehind(leader, 4);
         restart(follower);
 
@@ -115,7 +115,7 @@ class DirectoryPowerLossTest extends DirectoryTest {
     @Test
     void aCommandThatIsRepeatedAfterAnInstallationIsAppliedOnce() throws IOException {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         append(follower, 1, 10);
         deafen(follower);
         CompletableFuture<Bytes> repeated = send(follower, "repeated");

@@ -44,7 +44,7 @@ class DirectorySnapshotTest extends DirectoryTest {
 
         assertIntact();
         assertThat(parts(only)).containsExactly("files", "live");
-        assertThat(Files.isSameFile(cluster.machine(only).segments().get(0), stored(only, "c0")))
+        assertThat(Files.isSameFile(cluster.machine(only).segments().getFirst(), stored(only, "c0")))
                 .isTrue();
     }
 
@@ -54,7 +54,7 @@ class DirectorySnapshotTest extends DirectoryTest {
         append(only, 9, 10);
         compact(only);
         List<Path> synced = new ArrayList<>();
-        disk(only).step = (call, path) -> synced.add(path.getFileName());
+        disk(only).step = (_, path) -> synced.add(path.getFileName());
         append(only, 1, 10);
 
         compact(only);
@@ -97,17 +97,17 @@ class DirectorySnapshotTest extends DirectoryTest {
         PeerId only = start(1);
         append(only, 5, 10);
         Map<String, FileJournal.Step> mistakes = new TreeMap<>();
-        mistakes.put("symbolic link", (call, target) -> Files.createSymbolicLink(target.resolve("link"), target));
-        mistakes.put("printable ASCII", (call, target) -> Files.createFile(target.resolve("a\nb")));
-        mistakes.put("No space", (call, target) -> {
+        mistakes.put("symbolic link", (_, target) -> Files.createSymbolicLink(target.resolve("link"), target));
+        mistakes.put("printable ASCII", (_, target) -> Files.createFile(target.resolve("a\nb")));
+        mistakes.put("No space", (_, _) -> {
             throw new IOException("No space left on device");
         });
         mistakes.forEach((message, mistake) -> {
             hooks(only).step = mistake;
             assertThatThrownBy(() -> checkpoint(only)).hasStackTraceContaining(message);
         });
-        hooks(only).step = (call, path) -> {};
-        disk(only).step = (call, path) -> {
+        hooks(only).step = (_, _) -> {};
+        disk(only).step = (_, path) -> {
             if (path.endsWith("files")) {
                 throw new IOException("Input/output error");
             }
@@ -116,7 +116,7 @@ class DirectorySnapshotTest extends DirectoryTest {
         run(100);
         assertThat(parts(only)).containsExactly("files", "live");
         assertThat(stored(only)).isEmpty();
-        disk(only).step = (call, path) -> {};
+        disk(only).step = (_, _) -> {};
 
         simulation.run(Duration.ofMinutes(2));
 
@@ -131,7 +131,7 @@ class DirectorySnapshotTest extends DirectoryTest {
         append(only, 1, 10);
         List<String> steps = new ArrayList<>();
         hooks(only).prepares = true;
-        hooks(only).step = (call, path) -> steps.add(call);
+        hooks(only).step = (call, _) -> steps.add(call);
 
         var snapshot = cluster.replica(only).orElseThrow().checkpoint();
         append(only, 2, 10);
@@ -140,7 +140,7 @@ class DirectorySnapshotTest extends DirectoryTest {
 
         assertThat(snapshot).isCompleted();
         assertThat(steps).filteredOn(List.of("prepare", "capture")::contains).containsExactly("prepare", "capture");
-        hooks(only).step = (call, path) -> {
+        hooks(only).step = (call, _) -> {
             if (call.equals("prepare")) {
                 throw new IOException("no thread");
             }
@@ -156,7 +156,7 @@ class DirectorySnapshotTest extends DirectoryTest {
         PeerId only = start(1);
         append(only, 1, 10);
         hooks(only).prepares = true;
-        hooks(only).step = (call, path) -> {
+        hooks(only).step = (call, _) -> {
             if (call.equals("prepare")) {
                 throw new OutOfMemoryError("in a test");
             }
@@ -204,7 +204,7 @@ class DirectorySnapshotTest extends DirectoryTest {
         restart(follower);
         hooks(follower).calls.clear();
         assertIntact();
-        hooks(follower).step = (call, path) -> {
+        hooks(follower).step = (_, _) -> {
             throw new IOException("Input/output error");
         };
         append(cluster.awaitLeader(SOON), 1, 10);
@@ -221,11 +221,11 @@ class DirectorySnapshotTest extends DirectoryTest {
     @Test
     void aStateThatDoesNotReportTheErrorOfItsDiskIsOutvoted() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         append(leader, 1, 10);
         cluster.awaitConverged(SOON);
         hooks(follower).reportsErrors = false;
-        hooks(follower).step = (call, path) -> {
+        hooks(follower).step = (_, _) -> {
             throw new IOException("Input/output error");
         };
 
@@ -253,7 +253,7 @@ class DirectorySnapshotTest extends DirectoryTest {
         PeerId only = start(1);
         List<Boolean> hadFiles = writeStreamsSlowly(only);
         append(only, 1, 10);
-        var unused = cluster.checkpoint(only);
+        var _ = cluster.checkpoint(only);
         run(10);
 
         node(only).run(cluster.replica(only).orElseThrow()::close);
@@ -267,10 +267,10 @@ class DirectorySnapshotTest extends DirectoryTest {
     void installingWaitsForAStreamOfTheState() throws IOException {
         PeerId leader = start(3);
         append(leader, 1, 10);
-        List<Boolean> hadFiles = writeStreamsSlowly(others(leader).get(0));
+        List<Boolean> hadFiles = writeStreamsSlowly(others(leader).getFirst());
         PeerId follower = leaveBehind(leader, 6);
         onChunk = () -> {
-            var unused = cluster.checkpoint(follower);
+            var _ = cluster.checkpoint(follower);
         };
 
         restart(follower);
@@ -307,7 +307,7 @@ class DirectorySnapshotTest extends DirectoryTest {
     @Test
     void aStorageWithoutDirectoriesIsRefused() {
         prepare(1);
-        cluster.storage((node, storage) -> new ForwardingStorage(storage) {
+        cluster.storage((_, storage) -> new ForwardingStorage(storage) {
             @Override
             public Optional<Path> stateDirectory(String group) {
                 return Optional.empty();
@@ -359,10 +359,10 @@ class DirectorySnapshotTest extends DirectoryTest {
     @Test
     void aRestartedFetchContinuesWithinAFile() throws IOException {
         PeerId leader = start(3);
-        node(others(leader).get(0)).kill();
+        node(others(leader).getFirst()).kill();
         append(leader, 4, 10_000);
         run(100);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         others(follower).forEach(this::compact);
         restart(follower);
         runUntil(() -> fetchedBytes > 30_000);

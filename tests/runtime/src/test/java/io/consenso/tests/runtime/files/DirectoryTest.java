@@ -56,11 +56,11 @@ abstract class DirectoryTest extends ClusterTest<FileJournal> {
     }
 
     FileJournal.Hooks hooks(PeerId peer) {
-        return hooks.computeIfAbsent(peer, key -> new FileJournal.Hooks());
+        return hooks.computeIfAbsent(peer, _ -> new FileJournal.Hooks());
     }
 
     RecordingDisk disk(PeerId peer) {
-        return disks.computeIfAbsent(peer, key -> new RecordingDisk());
+        return disks.computeIfAbsent(peer, _ -> new RecordingDisk());
     }
 
     /** Creates a cluster that takes snapshots only on request, and keeps no log before them. */
@@ -74,7 +74,7 @@ abstract class DirectoryTest extends ClusterTest<FileJournal> {
                 .snapshotChunkBytes(CHUNK_BYTES);
         prepare(size, seed);
         cluster.storage((node, storage) -> recorded(node.peer(), storage));
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             if (SNAPSHOT_CHUNK.isOf(frame)) {
                 fetchedBytes += frame.length();
                 assertThat(++chunks).as("chunks of a fetch that never ends").isLessThan(500);
@@ -119,7 +119,7 @@ abstract class DirectoryTest extends ClusterTest<FileJournal> {
 
     /** Stops a follower, and lets the others replace so many new commands by snapshots. Returns the follower. */
     PeerId leaveBehind(PeerId leader, int commands) {
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         cluster.awaitConverged(SOON);
         node(follower).kill();
         append(leader, commands, CHUNK_BYTES / 2);

@@ -38,7 +38,7 @@ final class FileJournal implements DiskStateMachine {
         boolean isDiskState = true;
         boolean reportsErrors = true;
         final List<String> calls = new ArrayList<>();
-        Step step = (call, directory) -> {};
+        Step step = (_, _) -> {};
     }
 
     /** Runs after {@code capture}, and at the beginning of the other calls. */

@@ -111,7 +111,7 @@ class FullVolumesTest extends DirectoryTest {
     @Test
     void aRoutineSnapshotKeepsMoreThanTheTrailingEntries() throws IOException {
         PeerId leader = startWithState();
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         node(behind).disk().lowOnSpace(true);
         append(leader, 1_100, 10);
         others(behind).forEach(this::checkpoint);
@@ -124,7 +124,7 @@ class FullVolumesTest extends DirectoryTest {
     @Test
     void noLogStaysForAMemberThatLacksMoreThanAQuarterOfTheState() {
         PeerId leader = startWithState();
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         node(behind).disk().lowOnSpace(true);
         append(leader, 80, 20_000);
         freeSpaceBeside(behind);
@@ -134,7 +134,7 @@ class FullVolumesTest extends DirectoryTest {
     @Test
     void noLogStaysForASilentMember() {
         PeerId leader = startWithState();
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         node(behind).kill();
         append(leader, 10, 1_000);
         freeSpaceBeside(behind);

@@ -104,7 +104,7 @@ class ImportedStateTest extends ClusterTest<ImportedStateTest.Words> {
             return storage;
         });
         List<PeerId> added = List.of(cluster.peer(2), cluster.peer(3));
-        cluster.voters(peer -> List.of(first)).joining(added).start();
+        cluster.voters(_ -> List.of(first)).joining(added).start();
         runUntil(() -> cluster.leader().isPresent());
         cluster.await(send(first, "cc"), SOON);
         for (PeerId peer : added) {

@@ -95,7 +95,7 @@ class KeyedGroupTest extends ClusterTest<KeyedGroupTest.Till> {
     @Test
     void everyMemberGivesTheFirstOutcomeAfterAFetchAndARestart() {
         PeerId leader = start(3, 1);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         node(behind).kill();
         assertThat(outcome(leader, "declined -5")).isEqualTo("OVERDRAFT");
         assertThat(outcome(leader, "paid 7")).isEqualTo("7");
@@ -120,7 +120,7 @@ class KeyedGroupTest extends ClusterTest<KeyedGroupTest.Till> {
     @Test
     void aMemberThatHasNotRememberedARejectionIsFoundAtThatCommand() {
         PeerId leader = start(3, 1);
-        PeerId odd = others(leader).get(0);
+        PeerId odd = others(leader).getFirst();
         forgetful.add(odd);
 
         assertThat(outcome(leader, "declined -5")).isEqualTo("OVERDRAFT");

@@ -22,7 +22,7 @@ final class RecordingDisk implements StateDisk {
     private final Map<Object, Bytes> contents = new HashMap<>();
     private final Set<Path> names = new HashSet<>();
 
-    FileJournal.Step step = (call, path) -> {};
+    FileJournal.Step step = (_, _) -> {};
     long availableBytes = Long.MAX_VALUE;
     Duration checkInterval = Duration.ZERO;
 

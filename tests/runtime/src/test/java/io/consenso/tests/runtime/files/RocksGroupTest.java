@@ -208,7 +208,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
                 throw new UncheckedIOException(e);
             }
         });
-        cluster.voters(peer -> List.of(first)).joining(List.of(cluster.peer(2))).start();
+        cluster.voters(_ -> List.of(first)).joining(List.of(cluster.peer(2))).start();
 
         assertContinuesWith(first, cluster.peer(2));
     }
@@ -219,7 +219,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
         prepare(3, 1);
         PeerId first = cluster.peer(1);
         List<PeerId> founders = List.of(first, cluster.peer(2));
-        cluster.voters(peer -> founders).joining(List.of(cluster.peer(3))).start();
+        cluster.voters(_ -> founders).joining(List.of(cluster.peer(3))).start();
         runUntil(() -> cluster.leader().isPresent());
         write(first, "a", "@t");
         checkpoint(first);
@@ -227,11 +227,11 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
         founders.forEach(cluster::crash);
 
         SimulatedNode node = node(first);
-        node.program(started -> {});
+        node.program(_ -> {});
         node.restart();
         cluster.await(
                 node.call(() -> {
-                    try (Node opened = Node.start(node.transport(), self -> node.storage(), node.host())) {
+                    try (Node opened = Node.start(node.transport(), _ -> node.storage(), node.host())) {
                         return CompletableFuture.completedFuture(
                                 new SurvivingReplica(opened, GROUP, engine()).continueAlone("alice"));
                     } catch (IOException e) {
@@ -261,7 +261,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
             cluster.awaitLeader(SOON);
         }
         runUntil(() -> cluster.status(leader).version().application() == 2);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         node(behind).kill();
         write(leader, "b");
         cluster.awaitLeader(SOON);
@@ -283,7 +283,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
     void ownSnapshotsDuringAFetchLoseNothing() {
         options.snapshotChunkBytes(200);
         PeerId leader = start(3, 1);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         write(behind, "a");
         simulation.network().isolate(behind);
         write(leader, "b");
@@ -291,7 +291,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
         others(behind).forEach(this::checkpoint);
         run(100);
         List<CompletableFuture<?>> own = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             if (SNAPSHOT_CHUNK.isOf(frame)) {
                 own.add(cluster.checkpoint(behind));
             }
@@ -318,11 +318,11 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
     @Test
     @Tag("slow")
     void aManifestThatIsDamagedBeforeItsCaptureIsNotStored() throws IOException {
-        PeerId damaged = others(start(3, 1)).get(0);
+        PeerId damaged = others(start(3, 1)).getFirst();
         write(damaged, "a");
         // The first byte is part of a checksum of random data, so it can have any value.
         try (var manifest =
-                new RandomAccessFile(live(damaged, "MANIFEST-.*").get(0).toFile(), "rw")) {
+                new RandomAccessFile(live(damaged, "MANIFEST-.*").getFirst().toFile(), "rw")) {
             int first = manifest.read();
             manifest.seek(0);
             manifest.write(~first);
@@ -345,14 +345,14 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
         prepare(3, 1);
         RecordingDisk disk = new RecordingDisk();
         disk.checkInterval = Duration.ofSeconds(1);
-        cluster.storage((node, storage) -> new ForwardingStorage(storage) {
+        cluster.storage((_, storage) -> new ForwardingStorage(storage) {
             @Override
             public StateDisk stateDisk() {
                 return disk;
             }
         });
         PeerId leader = cluster.start().awaitLeader(SOON);
-        PeerId damaged = others(leader).get(0);
+        PeerId damaged = others(leader).getFirst();
         write(damaged, "a");
         checkpoint(damaged);
         for (Path file : stored(damaged)) {

@@ -69,7 +69,7 @@ class RowCacheModelTest {
 
     /** It shares the default memory. */
     private static class Scripted extends RocksStateMachine<Bytes, Bytes, Bytes, Bytes> implements AutoCloseable {
-        private Consumer<Tables> script = tables -> {};
+        private Consumer<Tables> script = _ -> {};
 
         Scripted() {
             super(Schema.of(Codec.BYTES, Codec.BYTES), TABLES, List.of(BY_LENGTH));
@@ -84,7 +84,7 @@ class RowCacheModelTest {
         @Override
         protected List<MigrationStep> migrationSteps() {
             return List.of(
-                    MigrationStep.convert(2, CONVERTED, CONVERTED, (key, value) -> value + "!"),
+                    MigrationStep.convert(2, CONVERTED, CONVERTED, (_, value) -> value + "!"),
                     MigrationStep.drop(2, DROPPED));
         }
 
@@ -176,7 +176,7 @@ class RowCacheModelTest {
             migration.applyPart(2, part.changes());
         }
         machine.versionRaised(2);
-        rowsOf(CONVERTED).replaceAll((key, value) -> value + "!");
+        rowsOf(CONVERTED).replaceAll((_, value) -> value + "!");
         rowsOf(DROPPED).clear();
         compareAll(machine);
         steps(machine, STEPS / 6);
@@ -285,7 +285,7 @@ class RowCacheModelTest {
 
     private Path newDirectory() throws IOException {
         directories.add(Files.createTempDirectory("consenso-row-cache"));
-        return directories.get(directories.size() - 1).resolve("state");
+        return directories.getLast().resolve("state");
     }
 
     /** The search for planted bugs injects no temporary directory. */

@@ -58,7 +58,7 @@ class ScanDeadlineTest extends ClusterTest<ScanDeadlineTest.Slow> {
     }
 
     private long scan(TableView view) {
-        view.scan(ROWS.all()).forEach(row -> {
+        view.scan(ROWS.all()).forEach(_ -> {
             scanned++;
             node(only)
                     .host()

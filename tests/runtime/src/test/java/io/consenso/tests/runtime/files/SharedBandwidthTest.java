@@ -41,7 +41,7 @@ class SharedBandwidthTest extends DirectoryTest {
     private void shareEqually(long bytesPerSecond) {
         List<SimulatedCluster<?>> groups = leaveBehindInAll(bytesPerSecond);
         AtomicLong chunkBytes = new AtomicLong();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             if (SNAPSHOT_CHUNK.isOf(frame)) {
                 // Without the headers.
                 chunkBytes.addAndGet(Math.max(0, frame.length() - 80));
@@ -69,7 +69,7 @@ class SharedBandwidthTest extends DirectoryTest {
         List<SimulatedCluster<?>> groups = new ArrayList<>(List.of(cluster));
         while (groups.size() < GROUPS) {
             groups.add(cluster.furtherGroup(
-                            "g" + groups.size(), engine(), peer -> new HookedMachine(new HookedMachine.Hooks()))
+                            "g" + groups.size(), engine(), _ -> new HookedMachine(new HookedMachine.Hooks()))
                     .options(options.build()));
         }
         NodeOptions limits = NodeOptions.builder()

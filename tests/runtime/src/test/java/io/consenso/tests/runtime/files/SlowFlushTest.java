@@ -50,7 +50,7 @@ class SlowFlushTest extends ClusterTest<StateMachine> {
                     new AbstractEventListener(AbstractEventListener.EnabledEventCallback.ON_FLUSH_BEGIN) {
                         @Override
                         public void onFlushBegin(RocksDB db, FlushJobInfo job) {
-                            var unused = release.completeOnTimeout(false, 5, TimeUnit.SECONDS)
+                            var _ = release.completeOnTimeout(false, 5, TimeUnit.SECONDS)
                                     .join();
                         }
                     }));
@@ -69,7 +69,7 @@ class SlowFlushTest extends ClusterTest<StateMachine> {
     @Override
     public void prepare(int size, long seed) {
         super.prepare(size, seed);
-        cluster.host((node, host) -> new ForwardingHost(host) {});
+        cluster.host((_, host) -> new ForwardingHost(host) {});
     }
 
     @Test

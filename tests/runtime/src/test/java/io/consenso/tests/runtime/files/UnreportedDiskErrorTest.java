@@ -128,7 +128,7 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
         full.add(leader);
 
         assertThatThrownBy(() -> add(leader)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
-        assertThat(add(others(leader).get(0))).isEqualTo(3);
+        assertThat(add(others(leader).getFirst())).isEqualTo(3);
         assertThat(cluster.halted().get(leader)).hasMessageContaining("No space left");
     }
 
@@ -199,7 +199,7 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
     @ValueSource(booleans = {false, true})
     void onlyARejectionThatOthersConfirmReachesTheCaller(boolean isOnLeader) throws IOException {
         PeerId leader = start(3, 1);
-        PeerId damaged = isOnLeader ? leader : others(leader).get(0);
+        PeerId damaged = isOnLeader ? leader : others(leader).getFirst();
         add(damaged);
         CompletableFuture<Bytes> malformed = send(damaged, "short");
         CompletableFuture<Bytes> next = send(damaged, "add");
@@ -211,7 +211,7 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
         Files.writeString(cluster.machine(damaged).file, "");
 
         assertThatThrownBy(() -> add(damaged)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
-        assertThat(add(others(damaged).get(0))).isEqualTo(4);
+        assertThat(add(others(damaged).getFirst())).isEqualTo(4);
         assertThat(cluster.halted()).containsOnlyKeys(damaged);
     }
 
@@ -231,7 +231,7 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
                 .replicas(3)
                 .clients(2)
                 .faultyFor(Duration.ofSeconds(5))
-                .workload(Workload.commands(random -> Bytes.ofUtf8("add")));
+                .workload(Workload.commands(_ -> Bytes.ofUtf8("add")));
 
         assertThat(LongStream.rangeClosed(1, 40)
                         .anyMatch(seed ->

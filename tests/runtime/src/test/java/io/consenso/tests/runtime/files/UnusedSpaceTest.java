@@ -66,7 +66,7 @@ class UnusedSpaceTest extends DirectoryTest {
     void snapshotsThatFailAreRequestedLessAndLessOften() throws IOException {
         PeerId only = startWithFile();
         hooks(only).calls.clear();
-        hooks(only).step = (call, path) -> {
+        hooks(only).step = (call, _) -> {
             if (call.equals("capture")) {
                 throw new IOException("No space left on device");
             }

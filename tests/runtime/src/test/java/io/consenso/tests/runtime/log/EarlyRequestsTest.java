@@ -43,7 +43,7 @@ class EarlyRequestsTest extends ReplicaTest {
     void queriesSeeTheVersion() {
         found(2);
         for (PeerId peer : cluster.peers()) {
-            hooks(peer).version = version -> hooks(peer).answer = any -> Bytes.ofLong(version);
+            hooks(peer).version = version -> hooks(peer).answer = _ -> Bytes.ofLong(version);
         }
         cluster.peers().stream()
                 .map(this::ask)
@@ -56,7 +56,7 @@ class EarlyRequestsTest extends ReplicaTest {
         options.servesClients(true);
         found(2);
         cluster.peers()
-                .forEach(peer -> hooks(peer).version = version -> hooks(peer).answer = any -> Bytes.ofLong(version));
+                .forEach(peer -> hooks(peer).version = version -> hooks(peer).answer = _ -> Bytes.ofLong(version));
         SimulatedNode process = node(PeerId.of("client"));
         process.start();
         run(1);
@@ -89,6 +89,6 @@ class EarlyRequestsTest extends ReplicaTest {
             cluster.await(replies.get(1), SOON);
         }
         assertAllAgree();
-        assertThat(texts(cluster.peers().get(0))).hasSize(3).allMatch(text -> text.startsWith("plain"));
+        assertThat(texts(cluster.peers().getFirst())).hasSize(3).allMatch(text -> text.startsWith("plain"));
     }
 }

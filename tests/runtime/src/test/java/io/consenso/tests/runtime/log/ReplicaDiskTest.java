@@ -63,7 +63,7 @@ class ReplicaDiskTest extends ReplicaTest {
     void aGroupWithAWitnessServesWhileTheDiskOfItsLeaderHangs() {
         prepare(3, 1);
         PeerId leader = cluster.witnesses(cluster.peer(3)).start().awaitLeader(SOON);
-        PeerId other = others(leader).get(0);
+        PeerId other = others(leader).getFirst();
         propose(other, "a");
         node(leader).disk().stall(Duration.ofHours(1));
         propose(other, "b");
@@ -91,7 +91,7 @@ class ReplicaDiskTest extends ReplicaTest {
         options.preferredLeaders(List.of(preferred));
         startBounded(1);
         runUntil(() -> cluster.leader().equals(Optional.of(preferred)));
-        PeerId other = others(preferred).get(0);
+        PeerId other = others(preferred).getFirst();
         propose(other, "b");
         node(preferred).disk().stall(Duration.ofMinutes(2));
 
@@ -121,7 +121,7 @@ class ReplicaDiskTest extends ReplicaTest {
             node(peer).disk().options(DiskOptions.ssd().withSync(sync, Duration.ofMillis(100)));
         }
         for (int i = 0; i < 120; i++) {
-            var unused = send(leader, "b").thenAccept(reply -> answered++);
+            var _ = send(leader, "b").thenAccept(_ -> answered++);
             run(500);
         }
         assertThat(answered).isGreaterThan(50);
@@ -139,7 +139,7 @@ class ReplicaDiskTest extends ReplicaTest {
         node(leader).disk().stall(Duration.ofMillis(500));
         propose(leader, "keeps the disk busy");
         propose(leader, "short");
-        var unused = send(leader, COMMAND.repeat(50)).thenAccept(reply -> answered++);
+        var _ = send(leader, COMMAND.repeat(50)).thenAccept(_ -> answered++);
         run(10_000);
         assertThat(cluster.leader()).contains(leader);
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
@@ -151,7 +151,7 @@ class ReplicaDiskTest extends ReplicaTest {
     void aFollowerWhoseDiskHangsHoldsNoMoreThanItsBoundAndCatchesUpSoonAfter() {
         for (long seed = 1; seed <= Seeds.share(3); seed++) {
             PeerId leader = startBounded(seed);
-            PeerId slow = others(leader).get(0);
+            PeerId slow = others(leader).getFirst();
             node(slow).disk().stall(Duration.ofSeconds(2));
             load(leader, 2_000);
             cluster.awaitConverged(Duration.ofSeconds(2));
@@ -164,7 +164,7 @@ class ReplicaDiskTest extends ReplicaTest {
     @Tag("long")
     void aFollowerWhoseDiskIsSlowWritesAsMuchAsItsDiskCan() {
         PeerId leader = startBounded(1);
-        PeerId slow = others(leader).get(0);
+        PeerId slow = others(leader).getFirst();
         node(slow).disk().options(DiskOptions.ssd().withBytesPerSecond(2_000_000));
         load(leader, 2_000);
         assertThat(cluster.status(slow).framesDropped()).isPositive();
@@ -204,7 +204,7 @@ class ReplicaDiskTest extends ReplicaTest {
     /** Proposes a command each millisecond (10 MB per second) and measures how much data waits for the disks. */
     private void load(PeerId to, int millis) {
         for (int i = 0; i < millis; i++) {
-            var unused = send(to, COMMAND).thenAccept(reply -> answered++);
+            var _ = send(to, COMMAND).thenAccept(_ -> answered++);
             run(1);
             for (PeerId peer : cluster.peers()) {
                 assertThat(cluster.status(peer).unsyncedBytes()).isLessThanOrEqualTo(UNSYNCED_BYTES_EVER);

@@ -85,7 +85,7 @@ final class ReplicaFormatOneTest extends ReplicaTest {
             assertRefused(List.of(N1, N2, N3, N4));
             cluster.formWithout(N1, N2);
             assertRefused(List.of(N3));
-            cluster.voters(peer -> cluster.peers());
+            cluster.voters(_ -> cluster.peers());
             cluster.formWithout(N4);
             cluster.peers().forEach(this::reboot);
             assertHasCommitted(N3);
@@ -132,7 +132,7 @@ final class ReplicaFormatOneTest extends ReplicaTest {
     @Test
     void aVoterThatWasDownReturnsAfterAnotherOneWasReplaced() {
         prepare(4, 1);
-        cluster.voters(peer -> List.of(N1, N2, N3)).joining(List.of(N4)).start();
+        cluster.voters(_ -> List.of(N1, N2, N3)).joining(List.of(N4)).start();
         propose(N1, "acknowledged");
         run(2_000);
         stopAllWithFormatOne(List.of());
@@ -155,7 +155,7 @@ final class ReplicaFormatOneTest extends ReplicaTest {
     }
 
     private void assertRefused(List<PeerId> voters) {
-        cluster.voters(peer -> voters);
+        cluster.voters(_ -> voters);
         reboot(N3);
         assertThat(cluster.replica(N3)).isEmpty();
         assertThat(cluster.halted().get(N3))

@@ -31,7 +31,7 @@ class ReplicaSpaceTest extends ReplicaTest {
     @Test
     void aLeaderWithoutSpaceHandsOverStopsWritingAndCatchesUpLater() {
         PeerId full = start(3);
-        PeerId other = others(full).get(0);
+        PeerId other = others(full).getFirst();
         node(full).disk().lowOnSpace(true);
         for (int i = 0; i < 200; i++) {
             propose(other, "a");
@@ -149,7 +149,7 @@ class ReplicaSpaceTest extends ReplicaTest {
     void aCompactionThatPassesHeldWritesKeepsTheirEntriesAboveTheFloor() {
         options.trailingEntries(0);
         PeerId leader = startWithLimit(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         proposeMany(leader, 20, "a");
         run(1_000);
         long stored = log(follower).lastIndex();

@@ -31,7 +31,7 @@ class ReplicaVersionTest extends ReplicaTest {
         prepare(size, seed);
         List<PeerId> founders = cluster.peers().subList(0, size - waiting);
         cluster.options(peer -> options.version(builds.getOrDefault(peer, 1)).build())
-                .voters(peer -> founders)
+                .voters(_ -> founders)
                 .joining(cluster.peers().subList(size - waiting, size))
                 .start();
         runUntil(() -> cluster.leader().isPresent());
@@ -66,7 +66,7 @@ class ReplicaVersionTest extends ReplicaTest {
                 hooks(peer).applies = 0;
                 restartAs(peer, 2);
                 for (int i = 0; i < 20; i++) {
-                    replies.add(send(others(peer).get(0), peer + " " + i));
+                    replies.add(send(others(peer).getFirst(), peer + " " + i));
                     run(50);
                 }
             }
@@ -82,7 +82,7 @@ class ReplicaVersionTest extends ReplicaTest {
 
         PeerId only = startOld(1, 0, 1);
         propose(only, "a");
-        hooks(only).apply = command -> node(only).takes(Duration.ofSeconds(30));
+        hooks(only).apply = _ -> node(only).takes(Duration.ofSeconds(30));
         restartAs(only, 2);
         run(35_000);
 
@@ -93,13 +93,13 @@ class ReplicaVersionTest extends ReplicaTest {
     void theVersionDoesNotRiseWhileAMemberIsDown() {
         startOld(5, 0, 1);
         simulation.network().disconnectHints(1);
-        PeerId last = cluster.peers().get(0);
+        PeerId last = cluster.peers().getFirst();
         others(last).forEach(peer -> restartAs(peer, 2));
         run(3_000);
-        PeerId leader = others(last).get(0);
+        PeerId leader = others(last).getFirst();
         cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), leader), SOON);
         run(500);
-        PeerId down = others(last, leader).get(0);
+        PeerId down = others(last, leader).getFirst();
         cluster.crash(down);
         run(500);
         restartAs(last, 2);
@@ -133,7 +133,7 @@ class ReplicaVersionTest extends ReplicaTest {
             PeerId leader = startOld(3, 0, seed);
             cluster.peers().forEach(peer -> restartAs(peer, 2));
             awaitVersion(2);
-            PeerId old = others(leader).get(0);
+            PeerId old = others(leader).getFirst();
             propose(leader, "written by the new build");
             restartAs(old, 1);
             assertThat(cluster.isHalted(old)).isTrue();
@@ -152,16 +152,16 @@ class ReplicaVersionTest extends ReplicaTest {
     @Test
     void anOlderBuildHaltsBeforeItAppliesAnythingOfANewerVersion() {
         startOld(5, 0, 1);
-        PeerId last = cluster.peers().get(0);
+        PeerId last = cluster.peers().getFirst();
         others(last).forEach(peer -> restartAs(peer, 2));
         run(3_000);
         // A new leader would not hear the version of the deaf member.
-        PeerId leader = others(last).get(0);
+        PeerId leader = others(last).getFirst();
         PeerId first = cluster.awaitLeader(SOON);
         cluster.await(node(first).call(() -> replica(first).admin().transferLeadership(leader)), SOON);
         run(1_000);
-        PeerId deaf = others(last, leader).get(0);
-        simulation.network().filter((sender, to, group, frame) -> to.equals(deaf) ? Verdict.DROP : Verdict.DELIVER);
+        PeerId deaf = others(last, leader).getFirst();
+        simulation.network().filter((_, to, _, _) -> to.equals(deaf) ? Verdict.DROP : Verdict.DELIVER);
         restartAs(last, 2);
         runUntil(() -> version(last) == 2);
         assertThat(version(deaf)).isEqualTo(1);
@@ -202,7 +202,7 @@ class ReplicaVersionTest extends ReplicaTest {
         PeerId late = cluster.peer(5);
         cluster.options(peer ->
                         options.version(peer.equals(early) ? versionOfN4 : 2).build())
-                .voters(peer -> others(early, late))
+                .voters(_ -> others(early, late))
                 .joining(List.of(early, late))
                 .start();
         PeerId leader = cluster.awaitLeader(SOON);
@@ -220,11 +220,11 @@ class ReplicaVersionTest extends ReplicaTest {
     @Test
     void theVersionDoesNotRiseWhileAnOlderBuildMayStillBeAdded() {
         PeerId leader = startAlmostUpgraded();
-        PeerId last = cluster.peers().get(0);
+        PeerId last = cluster.peers().getFirst();
         PeerId waiting = cluster.peers().get(3);
         others(waiting, last).forEach(peer -> node(peer).disk().stall(Duration.ofSeconds(3)));
 
-        var unused = cluster.changeMembership(leader, members -> members.withVoter(waiting, ""));
+        var _ = cluster.changeMembership(leader, members -> members.withVoter(waiting, ""));
         run(1_000);
         restartAs(last, 2);
         run(10_000);
@@ -239,10 +239,10 @@ class ReplicaVersionTest extends ReplicaTest {
     @Test
     void theVersionRisesAfterAnAdditionThatNeverBegan() {
         PeerId leader = startAlmostUpgraded();
-        PeerId last = cluster.peers().get(0);
+        PeerId last = cluster.peers().getFirst();
         PeerId waiting = cluster.peers().get(3);
         simulation.network().isolate(last);
-        var unused = cluster.transferLeadership(leader, last);
+        var _ = cluster.transferLeadership(leader, last);
         run(10);
         assertThat(failureOf(cluster.changeMembership(leader, members -> members.withVoter(waiting, ""))))
                 .isInstanceOf(ConsensusException.ChangeRefused.class);

@@ -31,7 +31,7 @@ class CommitNoticeDelayTest extends EngineTest {
     @BeforeEach
     void start() {
         // Heartbeats are rare, because they end the delay.
-        group = new CoreGroup(1, protocol.engine(Duration.ofSeconds(10)), loop -> List.of());
+        group = new CoreGroup(1, protocol.engine(Duration.ofSeconds(10)), _ -> List.of());
         simulation = group.simulation();
         leader = group.awaitLeader();
         follower = group.running().stream()

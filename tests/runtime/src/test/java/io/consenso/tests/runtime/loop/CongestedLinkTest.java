@@ -190,12 +190,12 @@ class CongestedLinkTest extends ReplicaTest {
             case KILL -> node(leader).kill();
             case PAUSE -> node(leader).pause(Duration.ofMinutes(1));
             case PARTITION -> simulation.network().isolate(leader);
-            case CUT_FROM_LEADER -> simulation.network().cutWhere((from, to) -> from.equals(leader));
+            case CUT_FROM_LEADER -> simulation.network().cutWhere((from, _) -> from.equals(leader));
             case CUT_TO_LEADER -> deafen(leader);
             case GROUP_IS_SILENT ->
                 simulation
                         .network()
-                        .filter((from, to, group, frame) ->
+                        .filter((from, _, group, _) ->
                                 from.equals(leader) && group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         }
     }

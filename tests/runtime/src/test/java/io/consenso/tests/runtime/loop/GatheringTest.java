@@ -22,7 +22,7 @@ class GatheringTest extends ReplicaTest {
 
     private PeerId startAfterABurst() {
         prepare(3, 1);
-        cluster.transport((node, transport) -> new ForwardingTransport(transport) {
+        cluster.transport((_, transport) -> new ForwardingTransport(transport) {
             @Override
             public boolean tryRun(Runnable task) {
                 if (isOutOfMemory) {

@@ -27,7 +27,7 @@ class HangingLeaderTest extends ReplicaTest {
         options.servesClients(true);
         PeerId leader = started(1);
         SimulatedNode outside = simulation.node(PeerId.of("client"));
-        hooks(leader).apply = command -> node(leader).takes(FOR_EVER);
+        hooks(leader).apply = _ -> node(leader).takes(FOR_EVER);
         CompletableFuture<Bytes> reply =
                 outside.call(() -> Client.open(outside.transport(), GROUP, ClientOptions.defaults(), outside.host())
                         .propose(Bytes.EMPTY));
@@ -39,7 +39,7 @@ class HangingLeaderTest extends ReplicaTest {
     void handsOverIfTheCaptureOfASnapshotHangs() {
         PeerId leader = started(1);
         hooks(leader).snapshot = () -> node(leader).takes(FOR_EVER);
-        var unused = cluster.checkpoint(leader);
+        var _ = cluster.checkpoint(leader);
         assertReplaced(leader);
     }
 
@@ -57,10 +57,10 @@ class HangingLeaderTest extends ReplicaTest {
         PeerId leader = started(1);
         long epoch = cluster.status(leader).epoch();
         for (PeerId peer : cluster.peers()) {
-            hooks(peer).apply = command -> node(peer).takes(Duration.ofMillis(peer.equals(leader) ? 6_400 : 6_000));
+            hooks(peer).apply = _ -> node(peer).takes(Duration.ofMillis(peer.equals(leader) ? 6_400 : 6_000));
         }
         for (int i = 0; i < 5; i++) {
-            var unused = send(leader, "slow");
+            var _ = send(leader, "slow");
             run(5_000);
         }
         run(10_000);
@@ -87,7 +87,7 @@ class HangingLeaderTest extends ReplicaTest {
     void aHangingVoterDoesNotCountUntilItRecovers() {
         options.sleepAfter(Duration.ofMillis(500));
         PeerId leader = started(1);
-        PeerId voter = others(leader).get(0);
+        PeerId voter = others(leader).getFirst();
         hang(voter, Duration.ofSeconds(20));
         run(5_000);
         assertThat(replica(leader).toleratedFailures()).hasValue(0);
@@ -174,8 +174,7 @@ class HangingLeaderTest extends ReplicaTest {
     @Test
     void aPauseOfAllProcessesDuringACommandLeavesNoTrace() {
         PeerId first = started(1);
-        cluster.peers()
-                .forEach(peer -> hooks(peer).apply = command -> node(peer).takes(Duration.ofMillis(200)));
+        cluster.peers().forEach(peer -> hooks(peer).apply = _ -> node(peer).takes(Duration.ofMillis(200)));
         CompletableFuture<Bytes> reply = send(first, "paused");
         run(100);
         cluster.peers().forEach(peer -> node(peer).pause(Duration.ofSeconds(6)));
@@ -188,7 +187,7 @@ class HangingLeaderTest extends ReplicaTest {
     @Test
     void aTransferOutlastsACommandThatIsSlowEverywhere() {
         PeerId leader = slowEverywhere(9);
-        cluster.await(cluster.transferLeadership(leader, others(leader).get(0)), SOON);
+        cluster.await(cluster.transferLeadership(leader, others(leader).getFirst()), SOON);
     }
 
     @Test
@@ -216,8 +215,7 @@ class HangingLeaderTest extends ReplicaTest {
                             Client.open(outside.transport(), GROUP, ClientOptions.defaults(), outside.host()))),
                     SOON);
             cluster.await(outside.call(() -> client.propose(Bytes.EMPTY)), SOON);
-            cluster.peers()
-                    .forEach(peer -> hooks(peer).query = query -> node(peer).takes(FOR_EVER));
+            cluster.peers().forEach(peer -> hooks(peer).query = _ -> node(peer).takes(FOR_EVER));
             for (int i = 0; i < 3; i++) {
                 failureOf(outside.call(() -> client.query(Bytes.EMPTY, ReadMode.LINEARIZABLE)));
             }
@@ -246,16 +244,16 @@ class HangingLeaderTest extends ReplicaTest {
     private PeerId slowEverywhere(int seconds) {
         PeerId leader = started(1);
         for (PeerId peer : cluster.peers()) {
-            hooks(peer).apply = command -> node(peer).takes(Duration.ofSeconds(seconds));
+            hooks(peer).apply = _ -> node(peer).takes(Duration.ofSeconds(seconds));
         }
-        var unused = send(leader, "slow");
+        var _ = send(leader, "slow");
         run(2_500);
-        cluster.peers().forEach(peer -> hooks(peer).apply = command -> {});
+        cluster.peers().forEach(peer -> hooks(peer).apply = _ -> {});
         return leader;
     }
 
     private void assertServedSoonWithout(PeerId former) {
-        cluster.await(send(others(former).get(0), "next"), Duration.ofSeconds(1));
+        cluster.await(send(others(former).getFirst(), "next"), Duration.ofSeconds(1));
         assertThat(others(former)).anyMatch(peer -> cluster.status(peer).role() == Role.LEADER);
     }
 
@@ -267,7 +265,7 @@ class HangingLeaderTest extends ReplicaTest {
     }
 
     private void hang(PeerId peer, Duration time) {
-        var unused = cluster.call(
+        var _ = cluster.call(
                 peer,
                 replica -> replica.query(Bytes.EMPTY, ReadMode.LOCAL)
                         .thenRun(() -> node(peer).takes(time)));

@@ -61,7 +61,7 @@ class LateWriteReportTest extends ReplicaTest {
     private static List<Integer> runsUntilWritten(CoreGroup group, int commandBytes) {
         group.simulation().run(MOMENT.multipliedBy(5));
         group.running().forEach(member -> member.task(RunCounter.class).runs = 0);
-        var unused = group.leader().orElseThrow().propose(Bytes.ofUtf8("c".repeat(commandBytes)));
+        var _ = group.leader().orElseThrow().propose(Bytes.ofUtf8("c".repeat(commandBytes)));
         group.simulation().run(MOMENT.plusMillis(10));
         return group.running().stream()
                 .map(member -> member.task(RunCounter.class).runs)
@@ -83,8 +83,8 @@ class LateWriteReportTest extends ReplicaTest {
         PeerId witness = cluster.peers().get(2);
         cluster.witnesses(witness);
         elect();
-        simulation.network().isolate(others(leader, witness).get(0));
-        var unused = send(leader, "shows that the other replica is late");
+        simulation.network().isolate(others(leader, witness).getFirst());
+        var _ = send(leader, "shows that the other replica is late");
         simulation.run(ELECTION_TIMEOUT.multipliedBy(2));
 
         assertServesPromptly();
@@ -94,7 +94,7 @@ class LateWriteReportTest extends ReplicaTest {
     void aSoleVoterDoesNotWaitForItsLearner() {
         prepare(2, 1);
         elect();
-        PeerId learner = others(leader).get(0);
+        PeerId learner = others(leader).getFirst();
         cluster.await(cluster.changeMembership(leader, members -> members.withLearner(learner, "")), LONG);
         deafen(leader);
 
@@ -116,7 +116,7 @@ class LateWriteReportTest extends ReplicaTest {
     void commandsDoNotWaitWhileTheLeaderBecomesTheSoleVoter() {
         prepare(2, 1);
         elect();
-        PeerId other = others(leader).get(0);
+        PeerId other = others(leader).getFirst();
         var change = cluster.changeMembership(leader, members -> members.without(other));
 
         assertServesPromptly();
@@ -127,7 +127,7 @@ class LateWriteReportTest extends ReplicaTest {
     void aReadAndAHandOverPassAnUnreportedWrite() {
         prepare(3, 1);
         elect();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         var first = send(leader, "first");
         assertPrompt(ask(follower));
         assertPrompt(first);
@@ -141,9 +141,9 @@ class LateWriteReportTest extends ReplicaTest {
     void aFollowerClosesWithAnUnreportedWrite() {
         prepare(3, 1);
         elect();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         deafen(leader);
-        var unused = send(leader, "unanswered");
+        var _ = send(leader, "unanswered");
         run(10);
         long before = simulation.now();
 
@@ -181,7 +181,7 @@ class LateWriteReportTest extends ReplicaTest {
         options.unsyncedBytesMax(1);
         prepare(3, 1);
         elect();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         deafen(leader);
         var unused = send(follower, "late");
         run(1_100);
@@ -207,10 +207,10 @@ class LateWriteReportTest extends ReplicaTest {
         run(200);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, group, _) ->
                         to.equals(leader) && !group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         for (SimulatedCluster<HookedMachine> group : stalled) {
-            var unused = group.propose(leader, Bytes.ofUtf8("c".repeat(3_000)));
+            var _ = group.propose(leader, Bytes.ofUtf8("c".repeat(3_000)));
             run(5);
         }
 

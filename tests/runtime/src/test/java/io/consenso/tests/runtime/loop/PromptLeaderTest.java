@@ -110,7 +110,7 @@ class PromptLeaderTest extends ReplicaTest {
     @Test
     void aBurstOfQuickCommandsLeavesAllReady() {
         PeerId leader = started();
-        applyTakes(peer -> 2);
+        applyTakes(_ -> 2);
         var burst = cluster.call(
                 leader,
                 replica -> CompletableFuture.allOf(Stream.generate(() -> replica.propose(Bytes.EMPTY))
@@ -134,7 +134,7 @@ class PromptLeaderTest extends ReplicaTest {
         PeerId silent = others(leader).get(place);
         simulation
                 .network()
-                .filter((from, to, group, frame) -> to.equals(silent) || from.equals(silent)
+                .filter((from, to, _, _) -> to.equals(silent) || from.equals(silent)
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
         node(leader).disk().lowOnSpace(true);
@@ -178,7 +178,7 @@ class PromptLeaderTest extends ReplicaTest {
 
     private void applyTakes(ToIntFunction<PeerId> millis) {
         for (PeerId peer : cluster.peers()) {
-            hooks(peer).apply = command -> node(peer).takes(Duration.ofMillis(millis.applyAsInt(peer)));
+            hooks(peer).apply = _ -> node(peer).takes(Duration.ofMillis(millis.applyAsInt(peer)));
         }
     }
 

@@ -31,13 +31,10 @@ class ReplicaCatchUpTest extends ReplicaTest {
     private void writeTheLogWithoutOneVoter(PeerId... witnesses) {
         prepare(4, 1);
         List<PeerId> founders = cluster.peers().subList(0, 3);
-        cluster.voters(peer -> founders)
-                .joining(List.of(NEW))
-                .witnesses(witnesses)
-                .start();
+        cluster.voters(_ -> founders).joining(List.of(NEW)).witnesses(witnesses).start();
         runUntil(() -> cluster.leader().isPresent());
         leader = cluster.leader().orElseThrow();
-        lateVoter = others(leader, NEW).get(0);
+        lateVoter = others(leader, NEW).getFirst();
         propose(lateVoter, "first");
         cluster.crash(lateVoter);
         for (int i = 0; i < 256; i++) {
@@ -46,7 +43,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
     }
 
     private void addLearner() {
-        var unused = cluster.changeMembership(leader, now -> now.withLearner(NEW, "n4"));
+        var _ = cluster.changeMembership(leader, now -> now.withLearner(NEW, "n4"));
         runUntil(() -> cluster.status(NEW).appliedIndex() > 0);
     }
 
@@ -65,7 +62,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
     void aLearnerReceivesOldEntriesInShortSteps() {
         writeTheLogWithoutOneVoter();
         Map<Long, Long> bytesByInterval = new HashMap<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, _, frame) -> {
             if (to.equals(NEW)) {
                 bytesByInterval.merge(simulation.now() / 10_000_000, (long) frame.length(), Long::sum);
             }
@@ -83,7 +80,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
         writeTheLogWithoutOneVoter();
         addLearner();
         for (int i = 0; i < 400; i++) {
-            var unused = send(leader, COMMAND);
+            var _ = send(leader, COMMAND);
             run(1);
         }
 
@@ -96,7 +93,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
     void aNewVoterIsPromotedOnlyWhenItHasTheOldEntries() {
         writeTheLogWithoutOneVoter();
         long last = log(leader).lastIndex();
-        var unused = cluster.changeMembership(leader, now -> now.withVoter(NEW, "n4"));
+        var _ = cluster.changeMembership(leader, now -> now.withVoter(NEW, "n4"));
         runUntil(() -> cluster.status(leader)
                 .membership()
                 .change()
@@ -115,7 +112,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
         simulation.network().options(leader, NEW, far);
         simulation.network().options(NEW, leader, far);
         others(leader, NEW).forEach(peer -> simulation.network().options(peer, NEW, far));
-        var unused = cluster.changeMembership(leader, now -> now.withWitness(NEW, "n4"));
+        var _ = cluster.changeMembership(leader, now -> now.withWitness(NEW, "n4"));
         for (int i = 0; i < 700; i++) {
             var ignored = send(leader, COMMAND);
             run(1);

@@ -104,29 +104,29 @@ class ReplicaMessageCountTest extends ReplicaTest {
         startOnFastLinks();
         write(200);
 
-        assertThat(timeOf(() -> cluster.await(ask(followers.get(0)), SOON))).isLessThan(DELAY_MAX.dividedBy(2));
+        assertThat(timeOf(() -> cluster.await(ask(followers.getFirst()), SOON))).isLessThan(DELAY_MAX.dividedBy(2));
         write(200);
-        assertThat(timeOf(() -> propose(followers.get(0), "forwarded"))).isLessThan(DELAY_MAX);
+        assertThat(timeOf(() -> propose(followers.getFirst(), "forwarded"))).isLessThan(DELAY_MAX);
     }
 
     @Test
     void aReadOnAFollowerThatAcknowledgesLateDoesNotWaitForADelayedNotice() {
         startOnFastLinks();
         write(200);
-        node(followers.get(0)).disk().stall(Duration.ofMillis(1));
+        node(followers.getFirst()).disk().stall(Duration.ofMillis(1));
         write(1);
 
-        assertThat(timeOf(() -> cluster.await(ask(followers.get(0)), SOON))).isLessThan(DELAY_MAX);
+        assertThat(timeOf(() -> cluster.await(ask(followers.getFirst()), SOON))).isLessThan(DELAY_MAX);
     }
 
     @Test
     void aQuorumReadDoesNotWaitForADelayedNotice() {
         startOnFastLinks(Paxos.engine(PaxosOptions.builder().quorumReads(true).build()));
         write(200);
-        var unused = send(leader, "last");
+        var _ = send(leader, "last");
         simulation.run(Duration.ofNanos(80_000));
 
-        assertThat(timeOf(() -> cluster.await(ask(followers.get(0)), SOON))).isLessThan(DELAY_MAX.dividedBy(2));
+        assertThat(timeOf(() -> cluster.await(ask(followers.getFirst()), SOON))).isLessThan(DELAY_MAX.dividedBy(2));
     }
 
     @Test

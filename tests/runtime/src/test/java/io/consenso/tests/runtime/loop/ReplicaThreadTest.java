@@ -49,7 +49,7 @@ class ReplicaThreadTest extends ReplicaTest {
 
     @Test
     void onlyALoneQueryRunsTheLoopOnTheCallingThread() {
-        PeerId follower = others(startRecording()).get(0);
+        PeerId follower = others(startRecording()).getFirst();
         delayMessages(10, 0);
         assertThat(query(follower)).as("alone").containsExactly(RunsOn.CALLER);
         run(1);
@@ -74,7 +74,7 @@ class ReplicaThreadTest extends ReplicaTest {
     }
 
     private List<RunsOn> applyTaking(PeerId leader, long micros) {
-        hooks(leader).apply = command -> node(leader).takes(Duration.ofNanos(micros * 1_000));
+        hooks(leader).apply = _ -> node(leader).takes(Duration.ofNanos(micros * 1_000));
         replicate(leader);
         // The seal follows.
         return threads(leader, "-apply").subList(0, 1);
@@ -84,7 +84,7 @@ class ReplicaThreadTest extends ReplicaTest {
     private List<RunsOn> query(PeerId peer) {
         node(peer).run(() -> {
             submissions.clear();
-            var unused = replica(peer).query(Bytes.EMPTY, ReadMode.LINEARIZABLE);
+            var _ = replica(peer).query(Bytes.EMPTY, ReadMode.LINEARIZABLE);
         });
         return threads(peer, "-loop");
     }

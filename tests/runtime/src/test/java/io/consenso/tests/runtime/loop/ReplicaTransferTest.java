@@ -28,8 +28,8 @@ class ReplicaTransferTest extends ReplicaTest {
     @Tag("long")
     void aTransferUnderLoadTakesAFewRoundTripsAndNoCommandFails() {
         PeerId leader = startFarApart();
-        PeerId to = others(leader).get(0);
-        PeerId client = others(leader, to).get(0);
+        PeerId to = others(leader).getFirst();
+        PeerId client = others(leader, to).getFirst();
         List<CompletableFuture<Void>> transfers = new ArrayList<>();
         double pause = pause(client, () -> transfers.add(cluster.transferLeadership(leader, to)));
         print("transfer", pause);
@@ -44,7 +44,7 @@ class ReplicaTransferTest extends ReplicaTest {
     @Test
     void aFollowerThatRestartedWhileTheGroupWasIdleCanTakeOver() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         simulation.network().disconnectHints(1);
         propose(leader, "a");
         run(350);
@@ -65,7 +65,7 @@ class ReplicaTransferTest extends ReplicaTest {
     @Test
     void aLeaderThatIsClosedHandsOverFirst() {
         PeerId leader = startFarApart();
-        PeerId client = others(leader).get(0);
+        PeerId client = others(leader).getFirst();
         List<CompletableFuture<Bytes>> own = new ArrayList<>();
         double pause = pause(client, () -> {
             for (int i = 0; i < 30; i++) {
@@ -97,7 +97,7 @@ class ReplicaTransferTest extends ReplicaTest {
     @Test
     void r27_aLeaderWhoseDiskFailsHandsOverBeforeItHalts() {
         PeerId leader = startFarApart();
-        PeerId client = others(leader).get(0);
+        PeerId client = others(leader).getFirst();
         // The notice of a halt also keeps the pause short, so only the order shows the hand-over.
         boolean[] hasSuccessorFirst = {false};
         simulation.afterEachEvent(() -> hasSuccessorFirst[0] |= !cluster.isHalted(leader)
@@ -115,7 +115,7 @@ class ReplicaTransferTest extends ReplicaTest {
     @Test
     void r31_s42_aTransferToAReplicaThatIsDownFailsAtOnce() {
         PeerId leader = start(3);
-        PeerId down = others(leader).get(0);
+        PeerId down = others(leader).getFirst();
         node(down).crash();
         run(600);
         long before = simulation.now();
@@ -132,8 +132,8 @@ class ReplicaTransferTest extends ReplicaTest {
     @Test
     void r31_s42_aTransferToAReplicaThatFallsSilentEndsAndForwardedCommandsWaitInTheQueue() {
         PeerId leader = start(3);
-        PeerId silent = others(leader).get(0);
-        PeerId client = others(leader, silent).get(0);
+        PeerId silent = others(leader).getFirst();
+        PeerId client = others(leader, silent).getFirst();
         propose(client, "a");
         CompletableFuture<Void> transfer = cluster.transferLeadership(leader, silent);
         deafen(silent);
@@ -161,7 +161,7 @@ class ReplicaTransferTest extends ReplicaTest {
     @Test
     void onlyTheLeaderHandsOver() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         run(1_000);
         cluster.await(cluster.transferLeadership(follower, leader), SOON);
         cluster.await(cluster.transferLeadership(leader, leader), SOON);
@@ -207,7 +207,7 @@ class ReplicaTransferTest extends ReplicaTest {
 
     /** Closes the replica while the simulation runs. */
     private void closeLater(PeerId peer) {
-        var unused = cluster.call(peer, replica -> {
+        var _ = cluster.call(peer, replica -> {
             replica.close();
             return CompletableFuture.completedFuture(true);
         });
@@ -226,7 +226,7 @@ class ReplicaTransferTest extends ReplicaTest {
                 longest[0] = 0;
                 action.run();
             }
-            answers.add(send(client, "c" + i).thenAccept(reply -> {
+            answers.add(send(client, "c" + i).thenAccept(_ -> {
                 longest[0] = Math.max(longest[0], simulation.now() - answeredAt[0]);
                 answeredAt[0] = simulation.now();
             }));

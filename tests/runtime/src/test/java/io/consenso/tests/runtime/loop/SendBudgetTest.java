@@ -31,7 +31,7 @@ class SendBudgetTest extends ReplicaTest {
         propose(leader, "a");
         deafen(leader);
         for (int i = 0; i < 2; i++) {
-            var unused = cluster.propose(leader, LARGE);
+            var _ = cluster.propose(leader, LARGE);
             run(50);
         }
 
@@ -63,7 +63,7 @@ class SendBudgetTest extends ReplicaTest {
             long bytes = frame.length();
             if (bytes > SHORT_BYTES_MAX) {
                 MemoryBudget.Account queue =
-                        queues.computeIfAbsent(to, peer -> budget.open(MemoryBudget.Use.MEMBER_OUTPUT));
+                        queues.computeIfAbsent(to, _ -> budget.open(MemoryBudget.Use.MEMBER_OUTPUT));
                 if (!queue.tryAcquire(bytes)) {
                     return;
                 }

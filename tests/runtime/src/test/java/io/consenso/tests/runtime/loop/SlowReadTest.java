@@ -46,11 +46,10 @@ class SlowReadTest extends ReplicaTest {
         SimulatedCluster<HookedMachine> other = cluster.furtherGroup("other", engine(), this::machine);
         PeerId leader = cluster.start().awaitLeader(SOON);
         other.awaitLeader(SOON);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        group.equals(GROUP) && to.equals(behind) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, group, _) -> group.equals(GROUP) && to.equals(behind) ? Verdict.DROP : Verdict.DELIVER);
         proposeMany(leader, 20, "a");
         run(200);
         long epoch = cluster.status(leader).epoch();
@@ -79,11 +78,10 @@ class SlowReadTest extends ReplicaTest {
         cluster.nodeOptions(small).transport(SendBudgetTest.QueueingTransport::new);
         PeerId leader = cluster.start().awaitLeader(SOON);
         other.awaitLeader(SOON);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        group.equals(GROUP) && to.equals(behind) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, group, _) -> group.equals(GROUP) && to.equals(behind) ? Verdict.DROP : Verdict.DELIVER);
         proposeMany(leader, 20, "a");
         run(200);
         readTime = Duration.ofSeconds(4);
@@ -104,7 +102,7 @@ class SlowReadTest extends ReplicaTest {
         PeerId leader = cluster.start().awaitLeader(SOON);
         propose(leader, "a");
         deafen(leader);
-        var unused = send(leader, "b");
+        var _ = send(leader, "b");
         run(50);
         readTime = Duration.ofMillis(100);
 
@@ -118,7 +116,7 @@ class SlowReadTest extends ReplicaTest {
     void aNewMemberCatchesUpFromTheDisk() {
         prepareSlowReads();
         PeerId joining = cluster.peer(3);
-        cluster.voters(peer -> others(joining)).joining(List.of(joining));
+        cluster.voters(_ -> others(joining)).joining(List.of(joining));
         PeerId leader = cluster.start().awaitLeader(SOON);
         proposeMany(leader, 30, "x".repeat(20_000));
         readTime = Duration.ofMillis(20);
@@ -134,7 +132,7 @@ class SlowReadTest extends ReplicaTest {
     void aLearnerThatCatchesUpFromTheDiskGainsOnAFastLog() {
         prepareSlowReads();
         PeerId joining = cluster.peer(3);
-        cluster.voters(peer -> others(joining)).joining(List.of(joining));
+        cluster.voters(_ -> others(joining)).joining(List.of(joining));
         PeerId leader = cluster.start().awaitLeader(SOON);
         Bytes large = Bytes.wrap(new byte[600_000]);
         readTime = Duration.ofNanos(50_000);
@@ -142,7 +140,7 @@ class SlowReadTest extends ReplicaTest {
             cluster.await(cluster.propose(leader, large), SOON);
         }
         var members = cluster.status(leader).membership().withLearner(joining, joining.value());
-        var unused = cluster.call(leader, replica -> LeaderCalls.of(replica).changeMembership(members));
+        var _ = cluster.call(leader, replica -> LeaderCalls.of(replica).changeMembership(members));
         runUntil(() -> log(joining).lastIndex() > 4);
 
         for (int i = 0; i < 30; i++) {

@@ -38,16 +38,16 @@ class StalledLeaderTest extends ReplicaTest {
     void stepsDownIfItsEntriesAreLost() {
         for (long seed = 1; seed <= Seeds.share(3); seed++) {
             PeerId leader = started(3, seed);
-            lose(ENTRIES, (from, to) -> from.equals(leader));
-            assertReplaced(leader, others(leader).get(0));
+            lose(ENTRIES, (from, _) -> from.equals(leader));
+            assertReplaced(leader, others(leader).getFirst());
         }
     }
 
     @Test
     void stepsDownIfTheAcknowledgementsAreLost() {
         PeerId leader = started(3, 1);
-        lose(ACKNOWLEDGEMENTS, (from, to) -> to.equals(leader));
-        assertReplaced(leader, others(leader).get(0));
+        lose(ACKNOWLEDGEMENTS, (_, to) -> to.equals(leader));
+        assertReplaced(leader, others(leader).getFirst());
     }
 
     @Test
@@ -77,8 +77,8 @@ class StalledLeaderTest extends ReplicaTest {
     void doesNotWinAgainWithItsLongerLog() {
         for (long seed = 1; seed <= Seeds.share(8); seed++) {
             PeerId leader = started(3, seed);
-            lose(Set.of("Append", "Accept", "Wake"), (from, to) -> from.equals(leader));
-            assertReplaced(leader, others(leader).get(0));
+            lose(Set.of("Append", "Accept", "Wake"), (from, _) -> from.equals(leader));
+            assertReplaced(leader, others(leader).getFirst());
         }
     }
 
@@ -97,31 +97,31 @@ class StalledLeaderTest extends ReplicaTest {
         PeerId leader = served(cluster.start().awaitLeader(SOON));
         List<PeerId> others = others(leader);
         delayMessages(5, 0);
-        var unused = cluster.changeMembership(leader, now -> now.without(leader));
+        var _ = cluster.changeMembership(leader, now -> now.without(leader));
         runUntil(() -> !cluster.status(leader).membership().contains(leader));
-        lose(TracedEngine.labels(Raft.engine()), ACKNOWLEDGEMENTS, (from, to) -> to.equals(leader));
+        lose(TracedEngine.labels(Raft.engine()), ACKNOWLEDGEMENTS, (_, to) -> to.equals(leader));
         run(1_000);
         assertThat(cluster.status(leader).role()).isEqualTo(Role.LEADER);
         assertThat(others).noneMatch(peer -> cluster.status(peer).membership().contains(leader));
 
-        assertReplaced(leader, others.get(0));
+        assertReplaced(leader, others.getFirst());
     }
 
     @Test
     void stepsDownIfItReachesOnlyAWitness() {
         PeerId leader = startedWithWitness();
-        PeerId other = others(leader).get(0);
+        PeerId other = others(leader).getFirst();
         simulation.network().cut(leader, other);
-        lose(ENTRIES, (from, to) -> from.equals(leader));
+        lose(ENTRIES, (from, _) -> from.equals(leader));
         assertReplaced(leader, other);
     }
 
     @Test
     void staysIfOnlyTheWitnessHasACommittedCommand() {
         PeerId leader = startedWithWitness();
-        simulation.network().cut(leader, others(leader).get(0));
+        simulation.network().cut(leader, others(leader).getFirst());
         propose(leader, "b");
-        lose(ENTRIES, (from, to) -> from.equals(leader));
+        lose(ENTRIES, (from, _) -> from.equals(leader));
         assertStays(leader);
     }
 
@@ -135,10 +135,10 @@ class StalledLeaderTest extends ReplicaTest {
             PeerId down = others(leader).get(3);
             cluster.crash(down);
             FrameLabels labels = TracedEngine.labels(Paxos.engine(quorums));
-            lose(labels, ENTRIES, (from, to) -> from.equals(leader));
+            lose(labels, ENTRIES, (from, _) -> from.equals(leader));
             assertStays(leader);
             cluster.restart(down);
-            assertReplaced(leader, others(leader).get(0));
+            assertReplaced(leader, others(leader).getFirst());
         }
     }
 
@@ -154,7 +154,7 @@ class StalledLeaderTest extends ReplicaTest {
     void staysIfTheOthersDoNotReachEachOther() {
         PeerId leader = started(3, 1);
         simulation.network().star(leader);
-        lose(ENTRIES, (from, to) -> from.equals(leader));
+        lose(ENTRIES, (from, _) -> from.equals(leader));
         assertStays(leader);
     }
 
@@ -162,8 +162,8 @@ class StalledLeaderTest extends ReplicaTest {
     @Test
     void staysIfTheOthersNeedAnIdleDiskThatHangs() {
         PeerId leader = started(3, 1);
-        lose(ENTRIES, (from, to) -> from.equals(leader));
-        node(others(leader).get(0)).disk().stall(FOR_EVER);
+        lose(ENTRIES, (from, _) -> from.equals(leader));
+        node(others(leader).getFirst()).disk().stall(FOR_EVER);
         assertStays(leader);
     }
 
@@ -181,7 +181,7 @@ class StalledLeaderTest extends ReplicaTest {
         PeerId leader = started(3, 1);
         DiskOptions slow = DiskOptions.ssd().withBytesPerSecond(100_000);
         cluster.peers().forEach(peer -> node(peer).disk().options(slow));
-        var unused = send(leader, "x".repeat(900_000));
+        var _ = send(leader, "x".repeat(900_000));
         assertStays(leader);
         assertThat(texts(leader)).contains("c");
     }
@@ -205,10 +205,10 @@ class StalledLeaderTest extends ReplicaTest {
         cluster.crash(others.get(2));
         simulation.network().cut(leader, others.get(3));
         long epoch = cluster.status(leader).epoch();
-        var unused = send(leader, "b");
+        var _ = send(leader, "b");
         run(7_000);
-        assertThat(texts(behind.get(0))).hasSizeLessThan(100);
-        runUntil(() -> texts(behind.get(0)).contains("b"));
+        assertThat(texts(behind.getFirst())).hasSizeLessThan(100);
+        runUntil(() -> texts(behind.getFirst()).contains("b"));
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
     }
 
@@ -231,7 +231,7 @@ class StalledLeaderTest extends ReplicaTest {
             account.acquire(budget.bytesMax(share));
             otherGroups.add(account);
         }
-        var unused = send(leader, "x".repeat(100_000));
+        var _ = send(leader, "x".repeat(100_000));
         assertStays(leader);
         assertThat(texts(leader)).containsExactly("a");
         otherGroups.forEach(Account::close);
@@ -249,7 +249,7 @@ class StalledLeaderTest extends ReplicaTest {
     @Test
     void staysIfItIsOneOfTwoVoters() {
         PeerId leader = started(2, 1);
-        lose(ENTRIES, (from, to) -> from.equals(leader));
+        lose(ENTRIES, (from, _) -> from.equals(leader));
         assertStays(leader);
     }
 
@@ -261,8 +261,8 @@ class StalledLeaderTest extends ReplicaTest {
         start(3, 1);
         runUntil(() -> cluster.leader().equals(Optional.of(preferred)));
         served(preferred);
-        lose(ENTRIES, (from, to) -> from.equals(preferred));
-        PeerId client = others(preferred).get(0);
+        lose(ENTRIES, (from, _) -> from.equals(preferred));
+        PeerId client = others(preferred).getFirst();
         assertReplaced(preferred, client);
         long epoch = cluster.status(client).epoch();
         run(260_000);
@@ -277,7 +277,7 @@ class StalledLeaderTest extends ReplicaTest {
     void staysWhileTheGroupIsIdle() {
         PeerId leader = started(3, 1);
         long epoch = cluster.status(leader).epoch();
-        lose(ENTRIES, (from, to) -> from.equals(leader));
+        lose(ENTRIES, (from, _) -> from.equals(leader));
         run(120_000);
         assertThat(cluster.leader()).contains(leader);
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
@@ -288,8 +288,8 @@ class StalledLeaderTest extends ReplicaTest {
     @Tag("long")
     void electionsBecomeRareIfNoLeaderCanCommit() {
         PeerId leader = started(3, 1);
-        lose(ENTRIES, (from, to) -> true);
-        var unused = send(leader, "b");
+        lose(ENTRIES, (_, _) -> true);
+        var _ = send(leader, "b");
         run(400_000);
         int changes = 0;
         for (int second = 0; second < 200; second++) {
@@ -331,7 +331,7 @@ class StalledLeaderTest extends ReplicaTest {
 
     /** Checks that another leader commits within seven seconds, and stays. */
     private void assertReplaced(PeerId leader, PeerId client) {
-        var unused = send(leader, "b");
+        var _ = send(leader, "b");
         run(7_000);
         assertThat(cluster.status(leader).role()).as(cluster::describe).isNotEqualTo(Role.LEADER);
         long epoch = cluster.status(client).epoch();
@@ -346,7 +346,7 @@ class StalledLeaderTest extends ReplicaTest {
     private void assertStays(PeerId leader) {
         long epoch = cluster.status(leader).epoch();
         for (int i = 0; i < 30; i++) {
-            var unused = send(leader, "c");
+            var _ = send(leader, "c");
             cluster.await(ask(leader), Duration.ofSeconds(1));
             run(1_000);
         }

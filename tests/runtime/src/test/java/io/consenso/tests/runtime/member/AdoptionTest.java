@@ -33,12 +33,12 @@ class AdoptionTest extends ReplicaTest {
     private static final PeerId N3 = PeerId.of("n3");
     private static final long OTHER_STORAGE = 42;
 
-    private BiFunction<PeerId, RuntimeState.Builder, RuntimeState.Builder> change = (self, state) -> state;
+    private BiFunction<PeerId, RuntimeState.Builder, RuntimeState.Builder> change = (_, state) -> state;
 
     @Test
     void theLeaderLogsEqualNotesAlthoughReplicasCrash() {
         for (long seed = 1; seed <= Seeds.share(20); seed++) {
-            stopWithNotes(seed, (self, note) -> Optional.of(note));
+            stopWithNotes(seed, (_, note) -> Optional.of(note));
             Random random = new Random(seed);
             for (PeerId peer : cluster.peers()) {
                 restart(peer);
@@ -54,7 +54,7 @@ class AdoptionTest extends ReplicaTest {
 
     @Test
     void theGroupServesAndLogsNothingWhileAMemberIsDown() {
-        stopWithNotes(1, (self, note) -> Optional.of(note));
+        stopWithNotes(1, (_, note) -> Optional.of(note));
         others(N3).forEach(this::restart);
         propose(cluster.awaitLeader(SOON), "b");
         run(20_000);
@@ -67,7 +67,7 @@ class AdoptionTest extends ReplicaTest {
 
     @Test
     void aStorageThatOnlySomeHaveMetIsLogged() {
-        stopWithNotes(1, (self, note) -> Optional.of(note).filter(unused -> !self.equals(N1) || !isOf(note, N3)));
+        stopWithNotes(1, (self, note) -> Optional.of(note).filter(_ -> !self.equals(N1) || !isOf(note, N3)));
 
         cluster.peers().forEach(this::restart);
 
@@ -77,8 +77,7 @@ class AdoptionTest extends ReplicaTest {
     @Test
     void aFounderThatOnlyOneHasMetAndThatIsNoMemberYetJoins() {
         for (long seed = 1; seed <= 4; seed++) {
-            stopWithNotes(
-                    seed, (self, note) -> Optional.of(note).filter(unused -> !self.equals(N1) || !isOf(note, N3)));
+            stopWithNotes(seed, (self, note) -> Optional.of(note).filter(_ -> !self.equals(N1) || !isOf(note, N3)));
             change = (self, state) ->
                     self.equals(N3) ? state.clearGroup().clearEngine().setWriteOffset(1_000) : state;
 
@@ -90,7 +89,7 @@ class AdoptionTest extends ReplicaTest {
 
     @Test
     void membersThatHaveNotMetSayWhyTheyElectNoLeader() {
-        stopWithNotes(1, (self, note) -> Optional.of(note).filter(unused -> self.equals(N2) || isOf(note, N2)));
+        stopWithNotes(1, (self, note) -> Optional.of(note).filter(_ -> self.equals(N2) || isOf(note, N2)));
 
         others(N2).forEach(this::restart);
         run(20_000);
@@ -102,7 +101,7 @@ class AdoptionTest extends ReplicaTest {
 
     @Test
     void aReplicaCountsNoStorageThatItHasNotNoted() {
-        stopWithNotes(1, (self, note) -> Optional.of(note).filter(unused -> !self.equals(N1) || !isOf(note, N3)));
+        stopWithNotes(1, (self, note) -> Optional.of(note).filter(_ -> !self.equals(N1) || !isOf(note, N3)));
         cluster.loseDisk(N3);
         restart(N1);
         run(30_000);
@@ -117,7 +116,7 @@ class AdoptionTest extends ReplicaTest {
     /** Another replica may have noted a storage, which no later entry could take from it. */
     @Test
     void aChangeWaitsForAFounderThatTheLeaderHasNotNoted() {
-        stopWithNotes(1, (self, note) -> Optional.of(note).filter(unused -> !isOf(note, N3)));
+        stopWithNotes(1, (_, note) -> Optional.of(note).filter(_ -> !isOf(note, N3)));
         others(N3).forEach(this::restart);
         PeerId leader = cluster.awaitLeader(SOON);
 
@@ -174,9 +173,9 @@ class AdoptionTest extends ReplicaTest {
 
     @Test
     void aFounderWithNotesCannotSwitchToTheAutopilotBeforeTheGroupIsFormed() {
-        stopWithNotes(1, (self, note) -> Optional.of(note));
-        change = (self, state) -> state.clearGroup().clearEngine();
-        cluster.autopilot(peer -> () -> Map.of(N1, "n1"), peer -> AutopilotOptions.defaults());
+        stopWithNotes(1, (_, note) -> Optional.of(note));
+        change = (_, state) -> state.clearGroup().clearEngine();
+        cluster.autopilot(_ -> () -> Map.of(N1, "n1"), _ -> AutopilotOptions.defaults());
 
         restart(N1);
         run(100);

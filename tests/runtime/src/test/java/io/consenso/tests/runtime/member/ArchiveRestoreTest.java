@@ -60,7 +60,7 @@ class ArchiveRestoreTest extends ReplicaTest {
             if (count == 1) {
                 cluster.await(
                         cluster.changeMembership(
-                                leader, now -> now.without(others(leader).get(0))),
+                                leader, now -> now.without(others(leader).getFirst())),
                         SOON);
             }
             run(200);
@@ -122,13 +122,13 @@ class ArchiveRestoreTest extends ReplicaTest {
     private Throwable failureOfRestore(Object until) {
         prepare(1, 2);
         List<Throwable> thrown = new ArrayList<>();
-        cluster.storage((node, storage) -> {
+        cluster.storage((_, storage) -> {
                     thrown.add(catchThrowable(() -> Restores.restore(archive, until, storage, FIRST)));
                     return storage;
                 })
                 .start();
         run(1_000);
-        return thrown.get(0);
+        return thrown.getFirst();
     }
 
     @Test
@@ -156,7 +156,7 @@ class ArchiveRestoreTest extends ReplicaTest {
     @Test
     void requestsWaitForTheWholeLog() {
         prepareRestore("latest");
-        hooks(FIRST).apply = command -> node(FIRST).takes(Duration.ofMillis(300));
+        hooks(FIRST).apply = _ -> node(FIRST).takes(Duration.ofMillis(300));
         List<Integer> seen = new ArrayList<>();
         hooks(FIRST).history = () -> seen.add(texts(FIRST).size());
         hooks(FIRST).writing = () -> node(FIRST).takes(Duration.ofSeconds(1));
@@ -176,7 +176,7 @@ class ArchiveRestoreTest extends ReplicaTest {
     void theAutopilotFormsTheGroupAfterALongLog() {
         prepareRestore("latest");
         hooks(FIRST).writing = () -> node(FIRST).takes(Duration.ofMinutes(1));
-        cluster.autopilot(peer -> () -> Map.of(FIRST, "n1", SECOND, "n2"), peer -> AutopilotOptions.defaults())
+        cluster.autopilot(_ -> () -> Map.of(FIRST, "n1", SECOND, "n2"), _ -> AutopilotOptions.defaults())
                 .start();
         run(55_000);
         assertThat(replica(FIRST).standing().phase()).isEqualTo(Standing.Phase.RESTORED);
@@ -190,7 +190,7 @@ class ArchiveRestoreTest extends ReplicaTest {
         for (int count : new int[] {2, 8}) {
             for (int millis = 0; millis < 90; millis += 2 * Seeds.stride()) {
                 prepareRestore(indexOf(count));
-                hooks(FIRST).apply = command -> node(FIRST).takes(Duration.ofMillis(5));
+                hooks(FIRST).apply = _ -> node(FIRST).takes(Duration.ofMillis(5));
                 cluster.start();
                 runUntil(() -> hooks(FIRST).applies > 0);
                 run(millis);
@@ -270,7 +270,7 @@ class ArchiveRestoreTest extends ReplicaTest {
     void aBuildWithOtherResultsKeepsTheLogForTheRightOne() {
         options.haltOnDivergence(true);
         prepareRestore("latest");
-        hooks(FIRST).reply = reply -> Bytes.ofUtf8("other");
+        hooks(FIRST).reply = _ -> Bytes.ofUtf8("other");
         cluster.start();
         run(30_000);
         assertThat(replica(FIRST).health().problem().orElseThrow())
@@ -282,7 +282,7 @@ class ArchiveRestoreTest extends ReplicaTest {
 
     private void restoreWithOtherReplies() {
         prepareRestore("latest");
-        hooks(FIRST).reply = reply -> Bytes.ofUtf8("other");
+        hooks(FIRST).reply = _ -> Bytes.ofUtf8("other");
         cluster.start();
         run(30_000);
         assertThat(replica(FIRST).health().problem().orElse("ready"))
@@ -321,7 +321,7 @@ class ArchiveRestoreTest extends ReplicaTest {
         options.version(2);
         prepareRestore(indexOf(2));
         List<Integer> seen = new ArrayList<>();
-        hooks(FIRST).version = version -> seen.add(texts(FIRST).size());
+        hooks(FIRST).version = _ -> seen.add(texts(FIRST).size());
         cluster.start();
         awaitReady();
         runUntil(() -> cluster.status(FIRST).version().application() == 2);

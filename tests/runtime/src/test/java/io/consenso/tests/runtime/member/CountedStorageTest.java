@@ -48,7 +48,7 @@ class CountedStorageTest extends ReplicaTest {
         runUntil(() -> phase(N3) == Phase.OUTSIDE);
         cluster.loseDisk(N1);
         run(1);
-        var unused = cluster.replaceStorage(N2, N1);
+        var _ = cluster.replaceStorage(N2, N1);
         runUntil(() -> phase(N1) == Phase.OUTSIDE);
 
         cluster.crash(N2);
@@ -69,7 +69,7 @@ class CountedStorageTest extends ReplicaTest {
         propose(N2, ACKNOWLEDGED);
         cluster.loseDisk(N1);
         run(1);
-        var unused = cluster.replaceStorage(N2, N1);
+        var _ = cluster.replaceStorage(N2, N1);
         runUntil(() -> phase(N1) == Phase.OUTSIDE);
 
         cluster.crash(N2);
@@ -88,7 +88,7 @@ class CountedStorageTest extends ReplicaTest {
         propose(N2, ACKNOWLEDGED);
         cluster.loseDisk(N1);
         run(200);
-        var unused = cluster.replaceStorage(N2, N1);
+        var _ = cluster.replaceStorage(N2, N1);
         run(300);
 
         assertOnlyTheSecondLetsTheGroupContinue();
@@ -112,11 +112,11 @@ class CountedStorageTest extends ReplicaTest {
 
     private void replaceTheFirstByOneThatNeverMeetsIt(EngineFactory<?> engine, PeerId leader) {
         prepare(4, 1, engine);
-        cluster.voters(peer -> List.of(N1, N2, N3)).joining(List.of(N4)).start();
+        cluster.voters(_ -> List.of(N1, N2, N3)).joining(List.of(N4)).start();
         lead(leader);
         propose(N2, "first");
         simulation.network().cut(N1, N4);
-        var unused = cluster.changeMembership(leader, now -> now.without(N1).withVoter(N4, ""));
+        var _ = cluster.changeMembership(leader, now -> now.without(N1).withVoter(N4, ""));
     }
 
     private void assertOnlyTheSecondLetsTheGroupContinue() {
@@ -167,7 +167,7 @@ class CountedStorageTest extends ReplicaTest {
         cluster.formWithout();
         cluster.loseDisk(N3);
         run(2_000);
-        var unused = replica(N1).admin().forceMembership(members(N1).without(N4));
+        var _ = replica(N1).admin().forceMembership(members(N1).without(N4));
         runUntil(() -> members(N1).change().isPresent());
         node(N4).start();
         run(2_000);
@@ -208,7 +208,7 @@ class CountedStorageTest extends ReplicaTest {
         simulation.network().cutOneWay(N1, N2);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((from, _, _, frame) ->
                         from.equals(N1) && Envelope.Kind.ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         node(N3).start();
         runUntil(() -> phase(N3) == Phase.OUTSIDE);
@@ -253,7 +253,7 @@ class CountedStorageTest extends ReplicaTest {
         long last = node(N1).disk().lastIndex();
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, _, frame) ->
                         Envelope.Kind.ENGINE.isOf(frame) && contains(frame, "n3") ? Verdict.DROP : Verdict.DELIVER);
         node(N3).start();
         runUntil(() -> node(N3).disk().lastIndex() >= last);
@@ -273,7 +273,7 @@ class CountedStorageTest extends ReplicaTest {
         propose(N1, ACKNOWLEDGED);
         cluster.loseDisk(N3);
         run(1);
-        var unused = cluster.replaceStorage(N1, N3);
+        var _ = cluster.replaceStorage(N1, N3);
         runUntil(() -> phase(N3) == Phase.OUTSIDE);
 
         cluster.crash(N1);
@@ -379,9 +379,9 @@ class CountedStorageTest extends ReplicaTest {
 
     private void useAutopilot(IntSupplier size) {
         cluster.autopilot(
-                peer -> () -> cluster.peers().subList(0, size.getAsInt()).stream()
+                _ -> () -> cluster.peers().subList(0, size.getAsInt()).stream()
                         .collect(Collectors.toMap(Function.identity(), PeerId::value)),
-                peer -> AutopilotOptions.defaults());
+                _ -> AutopilotOptions.defaults());
     }
 
     private void lead(PeerId peer) {
@@ -395,7 +395,7 @@ class CountedStorageTest extends ReplicaTest {
     private void withhold(Predicate<PeerId> lacks) {
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, _, frame) ->
                         lacks.test(to) && contains(frame, ACKNOWLEDGED) ? Verdict.DROP : Verdict.DELIVER);
     }
 

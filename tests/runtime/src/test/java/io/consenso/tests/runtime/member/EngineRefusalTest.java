@@ -26,7 +26,7 @@ class EngineRefusalTest {
         return (EngineFactory<?>) Proxy.newProxyInstance(
                 EngineFactory.class.getClassLoader(),
                 new Class<?>[] {EngineFactory.class},
-                (proxy, method, arguments) -> method.getName().equals("refusal")
+                (_, method, arguments) -> method.getName().equals("refusal")
                         ? Optional.of("no number is free")
                         : method.invoke(engine, arguments));
     }
@@ -37,7 +37,7 @@ class EngineRefusalTest {
             SimulatedCluster<HookedMachine> cluster = SimulatedCluster.of(
                     simulation, refusing(Paxos.engine()), 2, () -> new HookedMachine(new HookedMachine.Hooks()));
             PeerId added = cluster.peer(2);
-            cluster.voters(peer -> List.of(cluster.peer(1)))
+            cluster.voters(_ -> List.of(cluster.peer(1)))
                     .joining(List.of(added))
                     .start();
             simulation.runUntil(() -> cluster.leader().isPresent(), Duration.ofSeconds(10));

@@ -91,7 +91,7 @@ class GroupIdentityLimitsTest extends HistoryTest {
         run(1_000);
         PeerId second = formAgainWithoutTheWitness();
         restart(N3);
-        var unused = cluster.changeMembership(second, now -> now.withWitness(N3, ""));
+        var _ = cluster.changeMembership(second, now -> now.withWitness(N3, ""));
         run(30_000);
         assertThat(cluster.halted()).isEmpty();
     }
@@ -112,7 +112,7 @@ class GroupIdentityLimitsTest extends HistoryTest {
     void theOnlyFounderRejoinsAfterItHasRemovedTheGroup() {
         Set<PeerId> removing = new HashSet<>();
         prepare(3, 1);
-        cluster.voters(peer -> List.of(N1))
+        cluster.voters(_ -> List.of(N1))
                 .joining(List.of(N2, N3))
                 .storage((node, storage) -> removing.remove(node.peer()) ? withoutGroup(storage) : storage)
                 .start();
@@ -127,8 +127,7 @@ class GroupIdentityLimitsTest extends HistoryTest {
         restart(N1);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(N1) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, _, frame) -> to.equals(N1) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         CompletableFuture<?> added = cluster.changeMembership(N2, now -> now.withVoter(N1, ""));
         runUntil(() -> replica(N1).identity().isPresent());
         run(100);
@@ -168,7 +167,7 @@ class GroupIdentityLimitsTest extends HistoryTest {
         others(N1).forEach(peer -> simulation.network().reset(peer, OLD));
         simulation.network().reset(N1, OLD);
         for (int i = 0; i < 100; i++) {
-            var unused = remotely(OLD, client -> client.query(Bytes.EMPTY));
+            var _ = remotely(OLD, client -> client.query(Bytes.EMPTY));
         }
         run(2_000);
         long before = simulation.network().sent();
@@ -185,7 +184,7 @@ class GroupIdentityLimitsTest extends HistoryTest {
         PeerId n4 = PeerId.of("n4");
         PeerId n5 = PeerId.of("n5");
         prepare(5, 1);
-        cluster.voters(peer -> List.of(N1, N2, N3))
+        cluster.voters(_ -> List.of(N1, N2, N3))
                 .witnesses(N3)
                 .joining(List.of(n4, n5))
                 .start();

@@ -98,7 +98,7 @@ class GroupIdentityTest extends HistoryTest {
     @Test
     void aClientStaysWithItsGroupWhileACopyRunsInPlaceOfARemovedMember() {
         PeerId leader = form();
-        PeerId copy = others(leader).get(0);
+        PeerId copy = others(leader).getFirst();
         cluster.await(cluster.changeMembership(leader, now -> now.without(copy)), SOON);
         restoreOn(copy);
         cluster.crash(leader);
@@ -140,7 +140,7 @@ class GroupIdentityTest extends HistoryTest {
         prepare(3, 1);
         cluster.start();
         PeerId leader = cluster.awaitLeader(SOON);
-        PeerId late = others(leader).get(0);
+        PeerId late = others(leader).getFirst();
         simulation.network().clog(leader, late, Duration.ofMillis(400));
         runUntil(() -> identity(leader).groupId() != 0);
         propose(leader, "own");
@@ -205,7 +205,7 @@ class GroupIdentityTest extends HistoryTest {
         cluster.await(first, SOON);
         assertThat(calls).endsWith("not in a snapshot", "history", "first");
         List<Command> commands = cluster.machine(N2).journal().commands();
-        assertThat(commands.get(commands.size() - 1).index()).isEqualTo(before + 3);
+        assertThat(commands.getLast().index()).isEqualTo(before + 3);
     }
 
     @Test
@@ -213,7 +213,7 @@ class GroupIdentityTest extends HistoryTest {
         form();
         propose(N2, "not in a snapshot");
         cluster.peers().forEach(cluster::crash);
-        hooks(N2).apply = command -> node(N2).takes(Duration.ofSeconds(3));
+        hooks(N2).apply = _ -> node(N2).takes(Duration.ofSeconds(3));
         recover(N2);
         runUntil(() -> replica(N2).holds().contains("the beginning of a new history"));
     }
@@ -224,7 +224,7 @@ class GroupIdentityTest extends HistoryTest {
     }
 
     private void assertDataOfAnEarlierGroupIsNotAdded(PeerId leader) {
-        PeerId stale = others(leader).get(0);
+        PeerId stale = others(leader).getFirst();
         cluster.await(cluster.changeMembership(leader, now -> now.without(stale)), SOON);
         run(1_000);
         cluster.peers().forEach(cluster::crash);

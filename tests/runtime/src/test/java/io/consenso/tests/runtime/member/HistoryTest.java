@@ -73,11 +73,11 @@ abstract class HistoryTest extends ReplicaTest {
 
     void recover(PeerId peer) {
         SimulatedNode node = node(peer);
-        node.program(started -> {});
+        node.program(_ -> {});
         node.restart();
         cluster.await(
                 node.call(() -> {
-                    try (Node opened = Node.start(node.transport(), self -> node.storage(), node.host())) {
+                    try (Node opened = Node.start(node.transport(), _ -> node.storage(), node.host())) {
                         return CompletableFuture.completedFuture(
                                 new SurvivingReplica(opened, GROUP, engine()).continueAlone("alice"));
                     } catch (IOException e) {

@@ -148,7 +148,7 @@ class IdAndAddressTest extends EngineTest {
                 }
             }
         };
-        return Node.start(transport, self -> process.storage(), process.host());
+        return Node.start(transport, _ -> process.storage(), process.host());
     }
 
     private CompletableFuture<Membership> change(UnaryOperator<Membership> change) {

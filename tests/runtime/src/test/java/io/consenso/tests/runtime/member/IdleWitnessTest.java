@@ -17,7 +17,7 @@ class IdleWitnessTest extends ReplicaTest {
         prepare(4, seed);
         PeerId witness = cluster.peer(3);
         PeerId added = cluster.peer(4);
-        cluster.voters(peer -> others(added))
+        cluster.voters(_ -> others(added))
                 .witnesses(witness)
                 .joining(List.of(added))
                 .start();

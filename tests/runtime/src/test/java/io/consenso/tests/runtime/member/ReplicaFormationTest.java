@@ -68,7 +68,7 @@ class ReplicaFormationTest extends ReplicaTest {
         // n3 tells its storage, but never gets the record.
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, _, frame) ->
                         to.equals(N3) && HELLO_CONFIRMED.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         cluster.start();
         run(60_000);
@@ -102,7 +102,7 @@ class ReplicaFormationTest extends ReplicaTest {
             node(N2).start();
             node(N3).start();
             PeerId leader = cluster.awaitLeader(SOON);
-            PeerId wiped = others(N1, leader).get(0);
+            PeerId wiped = others(N1, leader).getFirst();
             propose(leader, "acknowledged");
             run(5_000);
             cluster.crash(leader);
@@ -253,7 +253,7 @@ class ReplicaFormationTest extends ReplicaTest {
             }
             for (List<PeerId> voters : List.of(List.of(N1), List.of(N1, N2, N3, PeerId.of("n4")))) {
                 cluster.crash(N1);
-                cluster.voters(peer -> voters);
+                cluster.voters(_ -> voters);
                 restart(N1);
                 assertThat(cluster.replica(N1)).isEmpty();
                 assertThat(cluster.halted().get(N1))
@@ -262,7 +262,7 @@ class ReplicaFormationTest extends ReplicaTest {
                         .hasMessageNotContaining("\n");
             }
             node(N1).crash();
-            cluster.voters(peer -> cluster.peers());
+            cluster.voters(_ -> cluster.peers());
             restart(N1);
             propose(N1, "b");
             cluster.awaitConverged(SOON);
@@ -293,7 +293,7 @@ class ReplicaFormationTest extends ReplicaTest {
         assertThat(cluster.leader()).isEmpty();
         assertThat(cluster.halted()).isEmpty();
         cluster.crash(N3);
-        cluster.voters(peer -> cluster.peers());
+        cluster.voters(_ -> cluster.peers());
         restart(N3);
         cluster.awaitLeader(SOON);
         propose(N3, "a");
@@ -330,7 +330,7 @@ class ReplicaFormationTest extends ReplicaTest {
     @Test
     void aStorageThatWasLostIsNotAcceptedAgain() {
         PeerId leader = start(3);
-        PeerId replaced = others(leader).get(0);
+        PeerId replaced = others(leader).getFirst();
         propose(leader, "a");
         List<Bytes> late = recordFrames(HELLO, replaced, leader, Verdict.DELIVER);
         cluster.replaceDisk(replaced);
@@ -362,10 +362,10 @@ class ReplicaFormationTest extends ReplicaTest {
         cluster.crash(N3);
         cluster.voters(peer -> peer.equals(N3) ? List.of(N2, N3) : cluster.peers());
         restart(N3);
-        sendLate(N2, N3, held.get(0));
+        sendLate(N2, N3, held.getFirst());
         run(100);
         cluster.crash(N3);
-        cluster.voters(peer -> cluster.peers());
+        cluster.voters(_ -> cluster.peers());
         simulation.network().unfilter();
         node(N1).start();
         restart(N3);
@@ -377,7 +377,7 @@ class ReplicaFormationTest extends ReplicaTest {
     @Test
     void aReplacedReplicaDoesNotHaltWhenALateMessageReportsItsNewStorage() {
         PeerId leader = start(3);
-        PeerId replaced = others(leader).get(0);
+        PeerId replaced = others(leader).getFirst();
         propose(leader, "a");
         cluster.awaitConverged(SOON);
         List<Bytes> late = recordFrames(STORAGE_MISMATCH, leader, replaced, Verdict.DELIVER);
@@ -386,7 +386,7 @@ class ReplicaFormationTest extends ReplicaTest {
         cluster.awaitConverged(SOON);
         cluster.crash(replaced);
         restart(replaced);
-        sendLate(leader, replaced, late.get(0));
+        sendLate(leader, replaced, late.getFirst());
         run(100);
         propose(replaced, "b");
         assertAllAgree();
@@ -406,10 +406,10 @@ class ReplicaFormationTest extends ReplicaTest {
         run(100);
         cluster.crash(N1);
         node(N1).disk().wipe();
-        cluster.voters(peer -> cluster.peers());
+        cluster.voters(_ -> cluster.peers());
         restart(N1);
         run(10_000);
-        sendLate(N1, N2, held.get(0));
+        sendLate(N1, N2, held.getFirst());
         run(100);
         node(N3).start();
         cluster.awaitLeader(SOON);
@@ -420,7 +420,7 @@ class ReplicaFormationTest extends ReplicaTest {
     /** Drops or delivers frames of this kind from one member to another. Returns them, so that the test can repeat them. */
     private List<Bytes> recordFrames(Envelope.Kind kind, PeerId sender, PeerId receiver, Verdict verdict) {
         List<Bytes> recorded = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, to, _, frame) -> {
             if (!kind.isOf(frame) || !from.equals(sender) || !to.equals(receiver)) {
                 return Verdict.DELIVER;
             }

@@ -51,7 +51,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
             options.trailingEntries(trailing);
             for (long seed = 1; seed <= Seeds.share(5); seed++) {
                 PeerId leader = start(3, seed);
-                PeerId lost = others(leader).get(0);
+                PeerId lost = others(leader).getFirst();
                 proposeMany(leader, 10, "a");
                 others(lost).forEach(this::checkpoint);
                 cluster.loseDisk(lost);
@@ -73,7 +73,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     void aMessageForTheLostStorageDoesNotReachTheNewOne() {
         for (int pauseAt = 200; pauseAt <= 215; pauseAt += Seeds.stride()) {
             PeerId leader = start(5, pauseAt);
-            PeerId lost = others(leader).get(0);
+            PeerId lost = others(leader).getFirst();
             proposeMany(leader, 10, "a");
             assertAllAgree();
             cluster.loseDisk(lost);
@@ -97,9 +97,9 @@ class ReplicaLostDiskTest extends ReplicaTest {
             returnWithTheReplacedStorage(engine(), seed);
             // The replaced storage must not learn the new epoch, nor let the leader send its messages first.
             simulation.network().cutOneWay(N2, N3);
-            dropWhere(frame -> true, N3);
+            dropWhere(_ -> true, N3);
             run(50);
-            var unused = cluster.transferLeadership(N1, N2);
+            var _ = cluster.transferLeadership(N1, N2);
             run(5);
             node(N1).pause(Duration.ofMillis(300));
             run(1_000);
@@ -120,7 +120,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
             run(500);
             assertThat(sent).isNotEmpty().noneMatch(envelope -> envelope.addressee() == counted);
 
-            var unused = cluster.transferLeadership(N1, N2);
+            var _ = cluster.transferLeadership(N1, N2);
             runUntil(() -> cluster.status(N2).role() == Role.CANDIDATE);
             run(15);
             node(N2).pause(Duration.ofMillis(300));
@@ -139,7 +139,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
 
     private List<Envelope> withholdEngineFrames(PeerId sender, PeerId receiver) {
         List<Envelope> withheld = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, to, _, frame) -> {
             if (from.equals(sender) && to.equals(receiver) && Envelope.Kind.ENGINE.isOf(frame)) {
                 withheld.add(assertDoesNotThrow(() -> Envelope.parse(frame)));
                 return Verdict.DROP;
@@ -175,7 +175,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     @Test
     void aStorageIsReplacedOnlyIfTheMemberRunsWithANewOne() {
         PeerId leader = start(3);
-        PeerId other = others(leader).get(0);
+        PeerId other = others(leader).getFirst();
         propose(leader, "a");
         Membership before = cluster.status(leader).membership();
         assertThat(failureOf(cluster.replaceStorage(leader, other)))
@@ -195,7 +195,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     @Test
     void aRepeatedCallDoesNotRemoveTheMemberAgain() {
         PeerId leader = start(3);
-        PeerId lost = others(leader).get(0);
+        PeerId lost = others(leader).getFirst();
         propose(leader, "a");
         cluster.loseDisk(lost);
         CompletableFuture<Membership> first = cluster.replaceStorage(leader, lost);
@@ -214,7 +214,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     void theNextLeaderAddsAMemberWhoseOldStorageWasRemoved() {
         for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(5, seed);
-            PeerId lost = others(leader).get(0);
+            PeerId lost = others(leader).getFirst();
             propose(leader, "a");
             cluster.loseDisk(lost);
             CompletableFuture<Membership> replaced = cluster.replaceStorage(leader, lost);
@@ -235,8 +235,8 @@ class ReplicaLostDiskTest extends ReplicaTest {
     void theCallIsRepeatedOnTheNextLeader() {
         for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(3, seed);
-            PeerId lost = others(leader).get(0);
-            PeerId other = others(leader, lost).get(0);
+            PeerId lost = others(leader).getFirst();
+            PeerId other = others(leader, lost).getFirst();
             propose(leader, "a");
             cluster.awaitConverged(SOON);
             cluster.loseDisk(lost);
@@ -280,7 +280,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     @Test
     void theSameDiskIsReplacedTwice() {
         PeerId leader = start(3);
-        PeerId lost = others(leader).get(0);
+        PeerId lost = others(leader).getFirst();
         propose(leader, "a");
         cluster.loseDisk(lost);
         replaceStorage(lost);
@@ -302,14 +302,14 @@ class ReplicaLostDiskTest extends ReplicaTest {
         assertThat(replaceStorage(lost).witnesses()).containsExactly(N3);
         assertThat(cluster.status(N3).role()).isEqualTo(Role.WITNESS);
         runUntil(() -> texts(lost).size() == 1);
-        cluster.crash(others(lost, N3).get(0));
+        cluster.crash(others(lost, N3).getFirst());
         propose(lost, "with the witness");
     }
 
     @Test
     void aMemberThatWasAddedLaterReturns() {
         prepare(4, 1);
-        cluster.voters(peer -> List.of(N1, N2, N3)).joining(List.of(N4)).start();
+        cluster.voters(_ -> List.of(N1, N2, N3)).joining(List.of(N4)).start();
         PeerId leader = cluster.awaitLeader(SOON);
         propose(leader, "a");
         cluster.await(cluster.changeMembership(leader, now -> now.withVoter(N4, "")), SOON);
@@ -340,7 +340,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     void r24_aDiskThatWasRolledBackLosesItsVoteAndReturnsWithOneCall() {
         for (long seed = 1; seed <= Seeds.share(8); seed++) {
             PeerId leader = start(3, seed);
-            PeerId old = seed % 2 == 0 ? leader : others(leader).get(0);
+            PeerId old = seed % 2 == 0 ? leader : others(leader).getFirst();
             proposeMany(leader, 5, "a");
             if (seed > 4) {
                 checkpoint(old);
@@ -365,7 +365,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
 
             assertThat(replaceStorage(old).voters()).containsExactly(N1, N2, N3);
             run(500);
-            cluster.crash(others(old).get(0));
+            cluster.crash(others(old).getFirst());
             assertThat(propose(old, "with its vote")).isEqualTo(16);
         }
     }
@@ -389,7 +389,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     @Test
     void aCopyFromBeforeTheReplicaHasJoinedIsDetected() {
         prepare(4, 1);
-        PeerId leader = cluster.voters(peer -> List.of(N1, N2, N3))
+        PeerId leader = cluster.voters(_ -> List.of(N1, N2, N3))
                 .joining(List.of(N4))
                 .start()
                 .awaitLeader(SOON);

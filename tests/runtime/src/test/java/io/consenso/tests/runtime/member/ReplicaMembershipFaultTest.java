@@ -47,7 +47,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     private PeerId startWithOthersWaiting(int founding, int size, long seed) {
         prepare(size, seed);
         List<PeerId> founders = cluster.peers().subList(0, founding);
-        cluster.voters(peer -> founders)
+        cluster.voters(_ -> founders)
                 .joining(cluster.peers().subList(founding, size))
                 .start();
         runUntil(() -> cluster.leader().isPresent());
@@ -83,8 +83,8 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
         for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = startWithOthersWaiting(3, 5, seed);
             propose(leader, "before");
-            PeerId lagging = others(leader, N4, N5).get(0);
-            PeerId other = others(leader, lagging, N4, N5).get(0);
+            PeerId lagging = others(leader, N4, N5).getFirst();
+            PeerId other = others(leader, lagging, N4, N5).getFirst();
             cluster.crash(lagging);
             change(now -> now.without(other).withVoter(N4, ""));
             change(now -> now.without(leader).withVoter(N5, ""));
@@ -125,14 +125,13 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     @Test
     void aReplicaWithANewStorageIsNoFounderAfterARestart() {
         PeerId leader = startWithOthersWaiting(3, 3, 1);
-        PeerId lost = others(leader).get(0);
+        PeerId lost = others(leader).getFirst();
         propose(leader, "before");
         change(now -> now.without(lost));
         restartEmpty(lost);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(lost) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, _, frame) -> to.equals(lost) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         CompletableFuture<Membership> added = cluster.changeMembership(leader, now -> now.withVoter(lost, ""));
         run(3_000);
         cluster.crash(lost);
@@ -149,8 +148,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
         PeerId leader = startWithOthersWaiting(3, 4, 1);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(N4) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, _, frame) -> to.equals(N4) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         CompletableFuture<Membership> first = cluster.changeMembership(leader, now -> now.withVoter(N4, ""));
         runUntil(() -> cluster.status(leader).membership().change().isPresent());
         run(2_000);
@@ -278,8 +276,8 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
             PeerId leader = startWithOthersWaiting(3, 3, seed);
             propose(leader, "before");
             run(500);
-            PeerId removed = others(leader).get(0);
-            simulation.network().cutWhere((from, to) -> to.equals(leader));
+            PeerId removed = others(leader).getFirst();
+            simulation.network().cutWhere((_, to) -> to.equals(leader));
             CompletableFuture<Membership> changed = force(leader, now -> now.without(removed));
             run(5);
             simulation.network().isolate(leader);
@@ -312,7 +310,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
         runUntil(() -> cluster.status(leader).membership().change().isPresent());
         propose(leader, "the old voters decide");
         assertThat(forced).isNotDone();
-        restart(down.get(0));
+        restart(down.getFirst());
         assertThat(cluster.await(forced, SOON).voters()).hasSize(4).doesNotContain(removed);
     }
 
@@ -364,7 +362,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     void aLateAnswerOfALostStorageIsNotAdded() {
         PeerId leader = startWithOthersWaiting(3, 4, 1);
         List<Frame> late = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, _, _, frame) -> {
             if (from.equals(N4) && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)) {
                 late.add(Frame.of(frame));
             }

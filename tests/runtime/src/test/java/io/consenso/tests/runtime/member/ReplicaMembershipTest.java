@@ -32,9 +32,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     private PeerId startWithOthersWaiting(int size, long seed) {
         prepare(size, seed);
         List<PeerId> founders = cluster.peers().subList(0, 3);
-        cluster.voters(peer -> founders)
-                .joining(cluster.peers().subList(3, size))
-                .start();
+        cluster.voters(_ -> founders).joining(cluster.peers().subList(3, size)).start();
         runUntil(() -> cluster.leader().isPresent());
         return cluster.leader().orElseThrow();
     }
@@ -44,15 +42,15 @@ class ReplicaMembershipTest extends ReplicaTest {
     }
 
     private void assertAgree(List<PeerId> members) {
-        runUntil(() -> members.stream().allMatch(peer -> texts(peer).equals(texts(members.get(0)))));
+        runUntil(() -> members.stream().allMatch(peer -> texts(peer).equals(texts(members.getFirst()))));
     }
 
     @Test
     void aVoterIsReplacedUnderLoadAndNoCommandFails() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(4, seed);
-            PeerId old = others(leader, N4).get(0);
-            PeerId client = others(leader, N4, old).get(0);
+            PeerId old = others(leader, N4).getFirst();
+            PeerId client = others(leader, N4, old).getFirst();
             proposeMany(leader, 20, "before");
             CompletableFuture<Membership> changed =
                     cluster.changeMembership(leader, now -> now.without(old).withVoter(N4, "n4"));
@@ -78,7 +76,7 @@ class ReplicaMembershipTest extends ReplicaTest {
         delayMessages(170, 1);
         CompletableFuture<Membership> changed = cluster.changeMembership(leader, now -> now.withVoter(N4, "n4"));
         for (int i = 0; i < 300; i++) {
-            var unused = send(leader, "c");
+            var _ = send(leader, "c");
             run(50);
         }
         assertThat(changed).isDone();
@@ -109,7 +107,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     void theMembersSurviveARestartOfAllReplicas() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(5, seed);
-            PeerId old = others(leader, N4, N5).get(0);
+            PeerId old = others(leader, N4, N5).getFirst();
             propose(leader, "before");
             change(leader, now -> now.without(old).withVoter(N4, "n4").withVoter(N5, "n5"));
             if (seed % 2 == 0) {
@@ -128,7 +126,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     void aReplicaWithALostDiskReturnsUnderItsName() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(3, seed);
-            PeerId lost = others(leader).get(0);
+            PeerId lost = others(leader).getFirst();
             proposeMany(leader, 20, "before");
             cluster.crash(lost);
             node(lost).disk().wipe();
@@ -139,7 +137,7 @@ class ReplicaMembershipTest extends ReplicaTest {
             change(leader, now -> now.without(lost));
             change(leader, now -> now.withVoter(lost, ""));
             assertAgree(cluster.peers());
-            cluster.crash(others(leader, lost).get(0));
+            cluster.crash(others(leader, lost).getFirst());
             propose(lost, "with the new disk");
         }
     }
@@ -149,7 +147,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     void aReplicaReturnsWithANewDiskImmediatelyAfterItsRemoval() {
         for (long seed = 1; seed <= Seeds.share(20); seed++) {
             PeerId leader = startWithOthersWaiting(3, seed);
-            PeerId lost = others(leader).get(0);
+            PeerId lost = others(leader).getFirst();
             proposeMany(leader, 20, "before");
             simulation.network().options(LinkOptions.reliable().withDelay(Duration.ofMillis(40), Duration.ofMillis(1)));
             change(leader, now -> now.without(lost));
@@ -164,7 +162,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     void aMemberThatWasDownWhenItWasRemovedLearnsIt() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(4, seed);
-            PeerId removed = others(leader, N4).get(0);
+            PeerId removed = others(leader, N4).getFirst();
             cluster.crash(removed);
             Membership members = change(leader, now -> now.without(removed).withVoter(N4, "n4"));
             propose(leader, "after");
@@ -244,7 +242,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     @Test
     void aFounderThatIsMissingDuringAChangeGetsItsVoteLater() {
         prepare(4, 1);
-        cluster.voters(peer -> List.of(N1, N2, N3)).joining(List.of(N4)).formWithout(N1);
+        cluster.voters(_ -> List.of(N1, N2, N3)).joining(List.of(N4)).formWithout(N1);
         others(N1).forEach(peer -> node(peer).start());
         runUntil(() -> cluster.leader().isPresent());
         PeerId leader = cluster.leader().orElseThrow();
@@ -262,8 +260,8 @@ class ReplicaMembershipTest extends ReplicaTest {
     void ofTwoChangesOfTheSameMembersOneIsRefused() {
         PeerId leader = startWithOthersWaiting(5, 1);
         Membership base = cluster.status(leader).membership();
-        CompletableFuture<Membership> first = cluster.changeMembership(leader, now -> base.withVoter(N4, "n4"));
-        CompletableFuture<Membership> second = cluster.changeMembership(leader, now -> base.withVoter(N5, "n5"));
+        CompletableFuture<Membership> first = cluster.changeMembership(leader, _ -> base.withVoter(N4, "n4"));
+        CompletableFuture<Membership> second = cluster.changeMembership(leader, _ -> base.withVoter(N5, "n5"));
         runUntil(() -> first.isDone() && second.isDone());
         assertThat(List.of(first, second))
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
@@ -276,7 +274,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     @Test
     void aFollowerRefusesAChangeAndNamesTheLeader() {
         PeerId leader = startWithOthersWaiting(3, 1);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         run(200);
         Throwable failure = failureOf(cluster.changeMembership(follower, now -> now.without(leader)));
         assertThat(failure)
@@ -293,7 +291,7 @@ class ReplicaMembershipTest extends ReplicaTest {
             Membership members = change(leader, now -> now.without(leader));
             assertThat(members.voters()).containsExactlyElementsOf(others(leader));
             cluster.crash(leader);
-            propose(others(leader).get(0), "after");
+            propose(others(leader).getFirst(), "after");
         }
     }
 }

@@ -33,7 +33,7 @@ class ReplicaStorageIdTest extends ReplicaTest {
     /** Starts five processes, of which three form the group, and lets n2 lead. */
     private void form() {
         prepare(5, 1);
-        cluster.voters(peer -> FOUNDERS)
+        cluster.voters(_ -> FOUNDERS)
                 .joining(List.of(N4, N5))
                 .storage((node, storage) -> removing.remove(node.peer()) ? withoutGroup(storage) : storage)
                 .start();

@@ -35,7 +35,7 @@ class ReplicaWitnessTest extends ReplicaTest {
     private PeerId startWithWitness(int size, long seed, PeerId... witnesses) {
         prepare(size, seed);
         List<PeerId> founders = cluster.peers().subList(0, 3);
-        cluster.voters(peer -> founders)
+        cluster.voters(_ -> founders)
                 .joining(cluster.peers().subList(3, size))
                 .witnesses(witnesses)
                 .start();
@@ -79,7 +79,7 @@ class ReplicaWitnessTest extends ReplicaTest {
     void s69_aWitnessReceivesLittleAndRefusesRequests() {
         PeerId leader = startWithWitness(3, 1, WITNESS);
         AtomicLong bytes = new AtomicLong();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, _, frame) -> {
             bytes.addAndGet(to.equals(WITNESS) ? frame.length() : 0);
             return Verdict.DELIVER;
         });
@@ -125,7 +125,7 @@ class ReplicaWitnessTest extends ReplicaTest {
             simulation.network().options(N4, peer, far);
         }
         proposeMany(leader, 20, "before");
-        var unused = cluster.changeMembership(leader, now -> now.withWitness(N4, "n4"));
+        var _ = cluster.changeMembership(leader, now -> now.withWitness(N4, "n4"));
         for (int i = 0; i < 1_000; i++) {
             var ignored = send(leader, "during");
             run(2);
@@ -218,7 +218,7 @@ class ReplicaWitnessTest extends ReplicaTest {
         proposeMany(leader, 20, "a");
         change(leader, now -> now.without(WITNESS));
         // The witness hears that it lacks entries, but cannot request them yet.
-        simulation.network().connect((from, to) -> !from.equals(WITNESS));
+        simulation.network().connect((from, _) -> !from.equals(WITNESS));
         run(500);
         for (PeerId member : others(WITNESS)) {
             checkpoint(member);

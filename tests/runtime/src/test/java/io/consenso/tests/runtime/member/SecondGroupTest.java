@@ -28,7 +28,7 @@ class SecondGroupTest extends HistoryTest {
     private void grow(int founders, int size) {
         prepare(size, 1);
         List<PeerId> all = cluster.peers();
-        cluster.voters(peer -> all.subList(0, founders)).joining(all.subList(founders, size));
+        cluster.voters(_ -> all.subList(0, founders)).joining(all.subList(founders, size));
         cluster.start();
         for (PeerId added : all.subList(founders, size)) {
             add(added);
@@ -73,7 +73,7 @@ class SecondGroupTest extends HistoryTest {
      * does not report their connections.
      */
     private void loseDiskAndPeers() {
-        forgetPeers(Set.of(N1), real -> Optional.of(Set.of()));
+        forgetPeers(Set.of(N1), _ -> Optional.of(Set.of()));
         cluster.loseDisk(N1);
     }
 
@@ -137,7 +137,7 @@ class SecondGroupTest extends HistoryTest {
         run(downSeconds * 1_000L);
 
         long connectedAt = simulation.now() + Duration.ofSeconds(1).toNanos();
-        forgetPeers(Set.copyOf(founders), real -> real.filter(peers -> simulation.now() >= connectedAt));
+        forgetPeers(Set.copyOf(founders), real -> real.filter(_ -> simulation.now() >= connectedAt));
         founders.forEach(cluster::loseDisk);
         run(1);
 
@@ -150,7 +150,7 @@ class SecondGroupTest extends HistoryTest {
         options.requestTimeout(Duration.ofMillis(1_200));
         prepare(1, 1);
         long completeAt = simulation.now() + Duration.ofSeconds(1).toNanos();
-        forgetPeers(Set.of(N1), real -> real.filter(peers -> simulation.now() >= completeAt));
+        forgetPeers(Set.of(N1), real -> real.filter(_ -> simulation.now() >= completeAt));
         cluster.start();
         run(1);
 
@@ -163,8 +163,8 @@ class SecondGroupTest extends HistoryTest {
         options.requestTimeout(Duration.ofSeconds(2));
         prepare(2, 1);
         long connectedAt = simulation.now() + Duration.ofSeconds(1).toNanos();
-        forgetPeers(Set.of(N1), real -> Optional.of(Set.of(N2)).filter(peers -> simulation.now() >= connectedAt));
-        cluster.voters(peer -> List.of(N1));
+        forgetPeers(Set.of(N1), _ -> Optional.of(Set.of(N2)).filter(_ -> simulation.now() >= connectedAt));
+        cluster.voters(_ -> List.of(N1));
         node(N1).start();
         run(1);
 
@@ -227,7 +227,7 @@ class SecondGroupTest extends HistoryTest {
     @Test
     void aFounderWaitsNeitherForPeersThatHaveAnsweredNorForClients() {
         prepare(3, 1);
-        cluster.voters(peer -> List.of(N1)).joining(List.of(N2, N3)).start();
+        cluster.voters(_ -> List.of(N1)).joining(List.of(N2, N3)).start();
         node(OLD).start();
         run(200);
 
@@ -237,7 +237,7 @@ class SecondGroupTest extends HistoryTest {
     @Test
     void aFounderFoundsAfterTwoSecondsIfTheOthersHaveNotStarted() {
         prepare(3, 1);
-        cluster.voters(peer -> List.of(N1)).joining(List.of(N2, N3));
+        cluster.voters(_ -> List.of(N1)).joining(List.of(N2, N3));
         node(N1).start();
         run(1_900);
         assertThat(cluster.leader()).isEmpty();
@@ -329,7 +329,7 @@ class SecondGroupTest extends HistoryTest {
         simulation.network().heal();
 
         for (int second = 0; second < 62 && !cluster.isHalted(N1); second++) {
-            var unused = send(N1, "second");
+            var _ = send(N1, "second");
             run(1_000);
         }
         assertThat(problem(N1)).contains(STOPPED);
@@ -344,14 +344,14 @@ class SecondGroupTest extends HistoryTest {
         run(1);
         assertThat(propose(N1, "second")).isEqualTo(1);
 
-        var unused = cluster.changeMembership(cluster.status(N2).leader().orElseThrow(), now -> now.withVoter(N1, ""));
+        var _ = cluster.changeMembership(cluster.status(N2).leader().orElseThrow(), now -> now.withVoter(N1, ""));
         runUntil(() -> cluster.isHalted(N1));
     }
 
     @Test
     void aFounderThatWasLeftOutDoesNotCountForTheSecondGroup() {
         prepare(5, 1);
-        cluster.voters(peer -> List.of(N1, N2, N3)).joining(List.of(N4, N5)).formWithout(N3);
+        cluster.voters(_ -> List.of(N1, N2, N3)).joining(List.of(N4, N5)).formWithout(N3);
         cluster.start();
         List.of(N4, N5).forEach(this::add);
         run(5_000);

@@ -17,7 +17,7 @@ class StorageReplacementTest {
     @Test
     void aFailureAfterTheRemovalSaysHowToFinish() {
         PeerId lost = PeerId.of("c");
-        StorageReplacement.Changes onlyRemoves = (requested, returning, isForced) -> returning.isPresent()
+        StorageReplacement.Changes onlyRemoves = (requested, returning, _) -> returning.isPresent()
                 ? CompletableFuture.completedFuture(requested)
                 : CompletableFuture.failedFuture(new ConsensusException.OutcomeUnknown("the leader has changed"));
         Membership before = Membership.of(List.of(PeerId.of("a"), PeerId.of("b"), lost));

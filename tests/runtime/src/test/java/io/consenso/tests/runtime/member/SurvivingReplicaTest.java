@@ -57,9 +57,7 @@ class SurvivingReplicaTest extends ReplicaTest {
     private void stopAfterCommands(int size, long seed) {
         prepare(size, seed);
         List<PeerId> founders = List.of(N1, N2, N3);
-        cluster.voters(peer -> founders)
-                .joining(cluster.peers().subList(3, size))
-                .start();
+        cluster.voters(_ -> founders).joining(cluster.peers().subList(3, size)).start();
         runUntil(() -> cluster.leader().isPresent());
         proposeMany(cluster.leader().orElseThrow(), 20, "before");
         runUntil(() -> founders.stream().allMatch(peer -> texts(peer).size() == 20));
@@ -70,11 +68,11 @@ class SurvivingReplicaTest extends ReplicaTest {
     /** Runs the tool in a process of this node, which is down before and afterwards. */
     private CompletableFuture<SurvivingReplica.Report> runTool(PeerId peer, int effectsUntilCrash, Action action) {
         SimulatedNode node = node(peer);
-        node.program(started -> {});
+        node.program(_ -> {});
         node.restart();
         node.crashAfterEffects(effectsUntilCrash);
         CompletableFuture<SurvivingReplica.Report> result = node.call(() -> {
-            try (Node opened = Node.start(probing(node.transport()), self -> limited(node.storage()), node.host())) {
+            try (Node opened = Node.start(probing(node.transport()), _ -> limited(node.storage()), node.host())) {
                 return CompletableFuture.completedFuture(action.run(new SurvivingReplica(opened, GROUP, engine())));
             } catch (IOException | IllegalStateException e) {
                 return CompletableFuture.failedFuture(e);
@@ -397,7 +395,7 @@ class SurvivingReplicaTest extends ReplicaTest {
             cluster.peers().forEach(this::restart);
             runUntil(() -> cluster.leader().isPresent());
             PeerId leader = cluster.leader().orElseThrow();
-            CompletableFuture<Membership> unused = cluster.changeMembership(
+            CompletableFuture<Membership> _ = cluster.changeMembership(
                     leader, now -> now.withVoter(N4, "n4").withVoter(N5, "n5").without(N1));
             run((seed - 1) * (seed - 1) / 4);
             cluster.peers().forEach(cluster::crash);
@@ -419,7 +417,7 @@ class SurvivingReplicaTest extends ReplicaTest {
         prepare(7, 1);
         List<PeerId> founders = cluster.peers().subList(0, 5);
         List<PeerId> added = cluster.peers().subList(5, 7);
-        cluster.voters(peer -> founders).joining(added).start();
+        cluster.voters(_ -> founders).joining(added).start();
         runUntil(() -> cluster.leader().isPresent());
         cluster.crash(N1);
         runUntil(() -> cluster.leader().filter(peer -> !peer.equals(N1)).isPresent());

@@ -64,14 +64,13 @@ class ToleratedFailuresTest extends ReplicaTest {
     void aVoterThatFetchesASnapshotDoesNotCount() {
         options.trailingEntries(0);
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         cluster.crash(follower);
         proposeMany(leader, 10, "a");
         others(follower).forEach(this::checkpoint);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        Envelope.Kind.SNAPSHOT_CHUNK.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, _, _, frame) -> Envelope.Kind.SNAPSHOT_CHUNK.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         restart(follower);
         assertTolerates(0, leader);
 
@@ -85,7 +84,7 @@ class ToleratedFailuresTest extends ReplicaTest {
         run(1_000);
 
         for (int i = 0; i < 80; i++) {
-            propose(others(leader).get(0), "a");
+            propose(others(leader).getFirst(), "a");
             run(100);
             assertThat(replica(leader).toleratedFailures()).hasValue(1);
         }
@@ -116,7 +115,7 @@ class ToleratedFailuresTest extends ReplicaTest {
         prepare(6, 1, Paxos.engine(PaxosOptions.builder().quorums(4, 2).build()));
         PeerId learner = cluster.peer(6);
         List<PeerId> founders = others(learner);
-        cluster.voters(peer -> founders).joining(List.of(learner)).start();
+        cluster.voters(_ -> founders).joining(List.of(learner)).start();
         runUntil(() -> cluster.leader().isPresent());
         PeerId leader = cluster.leader().orElseThrow();
         cluster.await(cluster.changeMembership(leader, members -> members.withLearner(learner, "")), SOON);
@@ -130,7 +129,7 @@ class ToleratedFailuresTest extends ReplicaTest {
         List<PeerId> followers = others(leader);
         assertTolerates(2, leader);
 
-        var unused = cluster.changeMembership(
+        var _ = cluster.changeMembership(
                 leader, members -> members.without(followers.get(0)).without(followers.get(1)));
         runUntil(() -> cluster.status(leader)
                 .membership()

@@ -47,9 +47,7 @@ class ConsumerInMigrationTest extends ClusterTest<ConsumerInMigrationTest.Rows> 
 
         @Override
         protected List<MigrationStep> migrationSteps() {
-            return version == 1
-                    ? List.of()
-                    : List.of(MigrationStep.convert(2, TABLE, TABLE, (id, row) -> convert(row)));
+            return version == 1 ? List.of() : List.of(MigrationStep.convert(2, TABLE, TABLE, (_, row) -> convert(row)));
         }
 
         private String convert(String row) {
@@ -107,9 +105,9 @@ class ConsumerInMigrationTest extends ClusterTest<ConsumerInMigrationTest.Rows> 
         cluster.options(options.version(2).build());
         Replica replica = restartAndConsume(peer);
         runUntil(() -> replica.status().version().application() == 2);
-        var unused = checkpoint(peer);
+        var _ = checkpoint(peer);
         List<String> lines = GroupEntries.since(millis, node(peer).storage(), GROUP);
-        assertThat(lines.get(0)).startsWith("version: application 2");
+        assertThat(lines.getFirst()).startsWith("version: application 2");
         assertThat(lines.stream()
                         .skip(1)
                         .mapToInt(line ->
@@ -131,7 +129,7 @@ class ConsumerInMigrationTest extends ClusterTest<ConsumerInMigrationTest.Rows> 
         assertThat(conversions).isEqualTo(ROWS);
 
         run(300);
-        var unused = checkpoint(peer);
+        var _ = checkpoint(peer);
         restartAndConsume(peer);
         run(300);
         assertThat(handled).isEqualTo(LongStream.range(0, ROWS).boxed().toList());

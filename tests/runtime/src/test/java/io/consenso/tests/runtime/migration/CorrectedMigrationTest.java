@@ -92,7 +92,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
 
         @Override
         protected Bytes answer(String query, TableView view) {
-            return Bytes.ofLong(view.scan(release.indexes().get(0).all()).count());
+            return Bytes.ofLong(view.scan(release.indexes().getFirst().all()).count());
         }
     }
 
@@ -152,7 +152,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
         runUntil(() -> cluster.leader()
                 .filter(peer -> cluster.status(peer).version().application() == 2)
                 .isPresent());
-        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).get(0));
+        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).getFirst());
         run(5_000);
         for (PeerId peer : cluster.peers()) {
             assertThat(cluster.await(cluster.query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE), SOON)
@@ -192,8 +192,8 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
 
     @Test
     void aCorrectedConversionReplacesTheDuplicateOfTheFormerOne() {
-        stopWith(Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (id, name) -> clashing(name))));
-        Release corrected = Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (id, name) -> name));
+        stopWith(Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (_, name) -> clashing(name))));
+        Release corrected = Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (_, name) -> name));
         cluster.peers().forEach(peer -> deploy(peer, corrected));
         assertEnds(ROWS);
     }
@@ -211,7 +211,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
     /** The index has the rows that the conversion has left as they were. */
     private static Release converting(UnaryOperator<String> upgrade) {
         Table<Long, String> table =
-                USERS.convertedIn(2, Codec.UTF8, (id, name) -> upgrade.apply(name), (id, name) -> name);
+                USERS.convertedIn(2, Codec.UTF8, (_, name) -> upgrade.apply(name), (_, name) -> name);
         var index = table.index("intact", String.class, name -> name).onlyIf(name -> name.startsWith("u"));
         return new Release(List.of(table), List.of(index), List.of(MigrationStep.index(2, index)));
     }
@@ -231,7 +231,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
 
     @Test
     void aStepMayWriteKeysThatAreNeverDecoded() {
-        Codec<String> oneWay = Codec.of(name -> Bytes.ofUtf8(name).toArray(), bytes -> {
+        Codec<String> oneWay = Codec.of(name -> Bytes.ofUtf8(name).toArray(), _ -> {
             throw new UnsupportedOperationException();
         });
         startOld();
@@ -274,7 +274,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
                 .filter(now -> now.rowsDone() > 0)
                 .isPresent());
         PeerId leader = cluster.awaitLeader(SOON);
-        PeerId down = others(leader).get(0);
+        PeerId down = others(leader).getFirst();
         cluster.crash(down);
         runUntil(() -> cluster.status(leader).version().application() == 2);
         deploy(down, Release.of(USERS.index("other", String.class, name -> name)));
@@ -296,7 +296,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
     @Test
     void aNewGroupWithFinalRepliesMigratesWhileItsCommandsWait() {
         prepare(3, 1);
-        Release release = Release.of(UNIQUE, MigrationStep.convert(3, USERS, USERS, (id, name) -> name));
+        Release release = Release.of(UNIQUE, MigrationStep.convert(3, USERS, USERS, (_, name) -> name));
         cluster.peers().forEach(peer -> releases.put(peer, release));
         PeerId leader = cluster.options(options.version(3).replyAfterSeal(true).build())
                 .start()
@@ -310,7 +310,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
         prepare(3, 1);
         cluster.peers().forEach(peer -> releases.put(peer, Release.of(UNIQUE)));
         PeerId leader = cluster.options(options.version(2).build()).start().awaitLeader(SOON);
-        cluster.crash(others(leader).get(0));
+        cluster.crash(others(leader).getFirst());
         run(300);
         assertThat(cluster.status(leader).version().application()).isEqualTo(2);
     }

@@ -42,7 +42,7 @@ final class HeapJobs implements StateMachine, MigratingState {
     private static long store(Map<Long, String> target, String line) {
         String[] fields = line.split("=", -1);
         long id = Long.parseLong(fields[0]);
-        target.compute(id, (key, former) -> fields[1].isEmpty() ? null : fields[1]);
+        target.compute(id, (_, _) -> fields[1].isEmpty() ? null : fields[1]);
         return id;
     }
 

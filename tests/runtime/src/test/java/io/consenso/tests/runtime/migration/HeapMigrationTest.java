@@ -57,7 +57,7 @@ class HeapMigrationTest extends MigrationContract {
         style = Objecting::new;
         startOld(3, 1);
         PeerId leader = upgrade(2);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         ((Objecting) cluster.machine(follower)).objects = true;
 
         loadUntil(
@@ -121,7 +121,7 @@ class HeapMigrationTest extends MigrationContract {
     @Test
     void aPartThatAnotherEntryHasOvertakenIsSkipped() {
         startOld(3, 1);
-        cluster.engine(peer -> repeating(engine()));
+        cluster.engine(_ -> repeating(engine()));
         PeerId leader = upgrade(2);
 
         runUntil(() -> rowsDone(leader) > JOBS / 2);
@@ -132,7 +132,7 @@ class HeapMigrationTest extends MigrationContract {
     }
 
     private static <M> EngineFactory<M> repeating(EngineFactory<M> factory) {
-        return ForwardingEngine.around(factory, (boot, engine) -> new ForwardingEngine<M>(engine) {
+        return ForwardingEngine.around(factory, (_, engine) -> new ForwardingEngine<M>(engine) {
             @Override
             public void propose(List<Proposal> proposals) {
                 super.propose(proposals);

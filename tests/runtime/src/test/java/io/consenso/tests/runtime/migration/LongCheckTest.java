@@ -28,7 +28,7 @@ class LongCheckTest extends ClusterTest<LongCheckTest.Rows> {
     void aFollowerChecksItsSlicesWithoutPauses() {
         options.version(2);
         PeerId leader = start(3, 1);
-        Rows follower = cluster.machine(others(leader).get(0));
+        Rows follower = cluster.machine(others(leader).getFirst());
         follower.uncheckedSlices = 400;
         cluster.machine(leader).rowsLeft = 0;
 

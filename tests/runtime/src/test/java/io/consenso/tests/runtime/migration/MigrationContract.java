@@ -135,7 +135,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         var command = new StringBuilder();
         for (long id : ids) {
             String text = mayRemove && random.nextInt(4) == 0 ? "" : "job" + written++;
-            model.compute(id, (key, former) -> text.isEmpty() ? null : text);
+            model.compute(id, (_, _) -> text.isEmpty() ? null : text);
             command.append(id).append('=').append(text).append('\n');
         }
         long start = node(via).host().nanoTime();
@@ -177,7 +177,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         });
         startOld();
         PeerId leader = upgrade(2);
-        PeerId full = isOnLeader ? leader : others(leader).get(0);
+        PeerId full = isOnLeader ? leader : others(leader).getFirst();
         rowTime = Duration.ofMillis(10);
         released.add(full);
         run(2_000);
@@ -237,7 +237,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     void assertJobs(int version) {
         awaitReplies();
         Map<Long, String> expected = new TreeMap<>(model);
-        expected.replaceAll((id, text) -> new Build(migrations, () -> {}, () -> {}).stored(text, version));
+        expected.replaceAll((_, text) -> new Build(migrations, () -> {}, () -> {}).stored(text, version));
         for (PeerId peer : cluster.peersWithData()) {
             Bytes jobs = cluster.await(cluster.query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE), SOON);
             assertThat(jobs.toUtf8()).as("%s, seed %s", peer, simulation.seed()).isEqualTo(version + " " + expected);
@@ -260,7 +260,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     @Test
     void commandsOfTheOldVersionRunUntilTheLastPart() {
         startOld(3, 1);
-        PeerId via = others(upgrade(2)).get(0);
+        PeerId via = others(upgrade(2)).getFirst();
         CompletableFuture<Bytes> early = replica(via).propose(Bytes.EMPTY, 2);
         assertThat(cluster.await(send(via, ""), SOON).toLong()).isEqualTo(1);
         assertThat(replica(via).migration().orElseThrow().rowsLeft()).isBetween(JOBS / 2L, (long) JOBS);
@@ -334,7 +334,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     void aMemberThatMissedTheEndFetchesTheNewVersion() {
         startOld(3, 1);
         PeerId leader = upgrade(2);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         simulation.network().isolate(behind);
         loadUntil(leader, 1, () -> version(leader) == 2);
         run(100);
@@ -366,7 +366,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         assertThat(cluster.peers()).allMatch(peer -> replica(peer).health().isReady() && rowsDone(peer) == done);
         assertRemoteView(leader);
 
-        PeerId corrected = others(leader).get(0);
+        PeerId corrected = others(leader).getFirst();
         faulty.remove(corrected);
         restartAs(corrected, 2);
         run(2_000);
@@ -426,7 +426,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         cluster.witnesses(witness);
         startOld();
         PeerId leader = upgrade(2);
-        PeerId other = others(leader, witness).get(0);
+        PeerId other = others(leader, witness).getFirst();
         cluster.crash(witness);
         loadUntil(leader, 1, () -> rowsDone(leader) > 100);
         checkpoint(leader);
@@ -492,7 +492,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
                 throw new UncheckedIOException(e);
             }
         });
-        cluster.voters(peer -> List.of(first)).joining(List.of(second)).start();
+        cluster.voters(_ -> List.of(first)).joining(List.of(second)).start();
         runUntil(() -> cluster.leader().isPresent());
         write(first, List.of(0L, 4L), true);
         cluster.await(cluster.changeMembership(first, now -> now.withVoter(second, "n2")), SOON);
@@ -527,8 +527,8 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
 
     /** A client sees the failure and the old version, and all members have the same state. */
     private void assertRemoteView(PeerId leader) {
-        checkpoint(others(leader).get(0));
-        restartAs(others(leader).get(0), 2);
+        checkpoint(others(leader).getFirst());
+        restartAs(others(leader).getFirst(), 2);
         cluster.awaitConverged(SOON);
         Client client = client();
         var details = cluster.await(node(REMOTE).call(() -> client.admin().details(leader, SOON)), SOON);
@@ -548,7 +548,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
                         cluster.await(node(REMOTE).call(() -> client.admin().checked(peer, index)), SOON))
                 .toList();
         assertThat(digests)
-                .containsOnly(digests.get(0))
+                .containsOnly(digests.getFirst())
                 .allMatch(digest -> digest.value().isPresent());
     }
 
@@ -583,7 +583,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         throwsForVersion = false;
         cluster.peers().forEach(peer -> restartAs(peer, 2));
         runUntil(() -> cluster.leader().filter(peer -> version(peer) == 2).isPresent());
-        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).get(0));
+        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).getFirst());
         run(5_000);
         assertJobs(2);
     }
@@ -595,8 +595,8 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         PeerId leader = upgrade(5);
 
         loadUntil(leader, 1, () -> version(leader) == 3 && rowsDone(leader) > 50);
-        checkpoint(others(leader).get(0));
-        restartAs(others(leader).get(0), 5);
+        checkpoint(others(leader).getFirst());
+        restartAs(others(leader).getFirst(), 5);
         loadUntil(leader, 1, () -> version(leader) == 5);
 
         assertJobs(5);
@@ -641,7 +641,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     void aBuildWithoutTheStepsHaltsInTheMiddle() {
         startOld(3, 1);
         List<PeerId> followers = others(upgrade(2));
-        checkpoint(followers.get(0));
+        checkpoint(followers.getFirst());
         migrations = Set.of();
 
         followers.forEach(peer -> restartAs(peer, 2));

@@ -39,7 +39,7 @@ class PartitionMigrationTest extends PartitionedTest {
         cluster.settings = (number, builder) -> {
             boolean isNew = upgraded.contains(number);
             builder.options(cluster.options.version(isNew ? 2 : 1).build())
-                    .stateMachine(partition ->
+                    .stateMachine(_ ->
                             new HeapJobs(build(isNew, () -> cluster.node(number).takes(rowTime))));
         };
         cluster.found(nodes);
@@ -79,7 +79,7 @@ class PartitionMigrationTest extends PartitionedTest {
         Placement placement = cluster.awaitSettled();
         assertBalanced(placement);
         Map<Long, String> converted = new TreeMap<>(rows);
-        converted.replaceAll((id, text) -> build(true, () -> {}).convert(text, 2));
+        converted.replaceAll((_, text) -> build(true, () -> {}).convert(text, 2));
         for (Placement.Partition partition : placement.partitions()) {
             for (int node : numbers(partition.holders())) {
                 cluster.until(() -> state(node, partition.number()).startsWith("2 "));

@@ -57,7 +57,7 @@ class RocksMigrationTest extends MigrationContract {
         protected List<MigrationStep> migrationSteps() {
             return build.migrations().stream()
                     .map(version ->
-                            MigrationStep.convert(version, TABLE, TABLE, (id, job) -> build.convert(job, version)))
+                            MigrationStep.convert(version, TABLE, TABLE, (_, job) -> build.convert(job, version)))
                     .toList();
         }
 
@@ -176,7 +176,7 @@ class RocksMigrationTest extends MigrationContract {
             Object disk = Proxy.newProxyInstance(
                     DiskState.class.getClassLoader(),
                     new Class<?>[] {DiskState.class},
-                    (proxy, method, arguments) ->
+                    (_, method, arguments) ->
                             method.getName().equals("diskError") ? error.get() : method.invoke(jobs, arguments));
             MigratingState migrating = jobs.feature(MigratingState.class).orElseThrow();
             return new Wrapper(jobs, Map.of(DiskState.class, disk, MigratingState.class, migrating));
@@ -198,7 +198,7 @@ class RocksMigrationTest extends MigrationContract {
         rowTime = Duration.ofMillis(2);
         startOld(1, 1);
         PeerId only = upgrade(2);
-        Jobs jobs = created.get(created.size() - 1);
+        Jobs jobs = created.getLast();
         cluster.await(send(only, "@"), SOON);
 
         run(700);

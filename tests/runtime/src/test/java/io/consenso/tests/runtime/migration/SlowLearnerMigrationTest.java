@@ -78,8 +78,8 @@ class SlowLearnerMigrationTest extends ClusterTest<HeapJobs> {
         for (int i = 0; cluster.status(leader).version().application() < 2; i++) {
             assertThat(i).as(() -> cluster.describe()).isLessThan(1_500);
             long began = simulation.now();
-            replies.add(send(leader, i % 600 + "=changed")
-                    .whenComplete((reply, failure) -> waits.accept(simulation.now() - began)));
+            replies.add(
+                    send(leader, i % 600 + "=changed").whenComplete((_, _) -> waits.accept(simulation.now() - began)));
             run(10);
         }
         replies.forEach(reply -> cluster.await(reply, SOON));
@@ -89,8 +89,8 @@ class SlowLearnerMigrationTest extends ClusterTest<HeapJobs> {
 
     private PeerId beginMigration() {
         prepare(4, 1);
-        cluster.options(peer -> options.version(version).build());
-        cluster.voters(peer -> others(LEARNER)).joining(List.of(LEARNER));
+        cluster.options(_ -> options.version(version).build());
+        cluster.voters(_ -> others(LEARNER)).joining(List.of(LEARNER));
         PeerId first = cluster.start().awaitLeader(SOON);
         run(1_000);
         cluster.await(cluster.changeMembership(first, members -> members.withLearner(LEARNER, "")), SOON);

@@ -43,8 +43,8 @@ class TableRemediesTest extends ClusterTest<ReplicatedState> {
             FINES.convertedIn(
                     2,
                     Codec.LONG,
-                    (id, euros) -> euros == 50 ? Long.parseLong("fifty") : euros * 10,
-                    (id, dimes) -> dimes / 10),
+                    (_, euros) -> euros == 50 ? Long.parseLong("fifty") : euros * 10,
+                    (_, dimes) -> dimes / 10),
             10);
 
     private final Map<PeerId, Release> releases = new HashMap<>();
@@ -62,7 +62,7 @@ class TableRemediesTest extends ClusterTest<ReplicatedState> {
     }
 
     private static Table<Long, Long> timesTen(int version, Table<Long, Long> table) {
-        return table.convertedIn(version, Codec.LONG, (id, old) -> old * 10, (id, fine) -> fine / 10);
+        return table.convertedIn(version, Codec.LONG, (_, old) -> old * 10, (_, fine) -> fine / 10);
     }
 
     /** A number as a command adds a euro to that fine. A query returns the sum in euros. */
@@ -185,7 +185,7 @@ class TableRemediesTest extends ClusterTest<ReplicatedState> {
 
     private void assertNewDiskGets(int version, long addedEuros, PeerId... refusedEarlier) {
         awaitVersion(version);
-        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).get(0));
+        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).getFirst());
         run(6_000);
         assertThat(cluster.halted().keySet()).containsExactly(refusedEarlier);
         for (PeerId peer : cluster.peers()) {
@@ -209,7 +209,7 @@ class TableRemediesTest extends ClusterTest<ReplicatedState> {
         awaitVersion(2);
         options.oldestVersion(2);
         rollOut(new Release(
-                3, FINES.convertedIn(3, Codec.LONG, (id, old) -> old * 100, (id, fine) -> fine / 100), 1_000));
+                3, FINES.convertedIn(3, Codec.LONG, (_, old) -> old * 100, (_, fine) -> fine / 100), 1_000));
         run(60_000);
         assertNewDiskGets(3, 3);
     }

@@ -146,7 +146,7 @@ final class FullHeapNode extends RocksStateMachine<Long, String, Long, Bytes> {
         var waiting = texts.query("count", ReadMode.atLeast(1_000));
         var command = texts.propose(LEAK);
         var both = CompletableFuture.allOf(waiting, command);
-        var unused = both.whenComplete((none, failure) -> wakeMain());
+        var _ = both.whenComplete((_, _) -> wakeMain());
         // Waiting on a monitor needs no heap.
         synchronized (FullHeapNode.class) {
             MAY_LEAK.complete(true);

@@ -97,7 +97,7 @@ class GivenAddressTest extends EngineTest {
         AddressedTransport transport =
                 new AddressedTransport(process.transport(), configured, hasAlternatives, transports);
         try {
-            nodes.put(peer, Node.start(limited(transport), self -> process.storage(), process.host()));
+            nodes.put(peer, Node.start(limited(transport), _ -> process.storage(), process.host()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -173,7 +173,7 @@ class GivenAddressTest extends EngineTest {
     }
 
     private Map<PeerId, Replica> group(String name) {
-        return groups.computeIfAbsent(name, added -> new TreeMap<>());
+        return groups.computeIfAbsent(name, _ -> new TreeMap<>());
     }
 
     private Replica replica(String group, PeerId peer) {

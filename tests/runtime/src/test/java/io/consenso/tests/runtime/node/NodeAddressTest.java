@@ -303,7 +303,7 @@ class NodeAddressTest extends EngineTest {
         AddressedTransport transport =
                 new AddressedTransport(process.transport(), configured, hasAlternatives, transports);
         try {
-            nodes.put(peer, Node.start(transport, self -> process.storage(), process.host()));
+            nodes.put(peer, Node.start(transport, _ -> process.storage(), process.host()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -370,7 +370,7 @@ class NodeAddressTest extends EngineTest {
     }
 
     private Map<PeerId, Replica> group(String name) {
-        return groups.computeIfAbsent(name, added -> new TreeMap<>());
+        return groups.computeIfAbsent(name, _ -> new TreeMap<>());
     }
 
     private Replica replica(String group, PeerId peer) {

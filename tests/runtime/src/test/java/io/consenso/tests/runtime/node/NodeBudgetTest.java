@@ -52,7 +52,7 @@ class NodeBudgetTest extends ReplicaTest {
             groups.add(cluster.furtherGroup("group" + i, engine(), this::machine));
         }
         groups.forEach(group -> group.options(options.build()).nodeOptions(LIMITS));
-        cluster.transport((node, transport) -> new ForwardingTransport(transport) {
+        cluster.transport((_, transport) -> new ForwardingTransport(transport) {
             @Override
             public boolean hasRoom(PeerId to, long frameBytes) {
                 return clientsHaveRoom;
@@ -97,7 +97,7 @@ class NodeBudgetTest extends ReplicaTest {
         List<Client> opened = new ArrayList<>();
         process.run(
                 () -> opened.add(Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host())));
-        Remote remote = new Remote(process, opened.get(0));
+        Remote remote = new Remote(process, opened.getFirst());
         cluster.await(remote.call(client -> client.propose(SMALL)), SOON);
         return remote;
     }
@@ -129,7 +129,7 @@ class NodeBudgetTest extends ReplicaTest {
         PeerId leader = startGroups(3, 1);
         Bytes huge = Bytes.wrap(new byte[6_000_000]);
 
-        cluster.await(cluster.propose(others(leader).get(0), huge), SOON);
+        cluster.await(cluster.propose(others(leader).getFirst(), huge), SOON);
         cluster.await(remote("remote").call(client -> client.propose(huge)), SOON);
 
         cluster.peers().forEach(this::assertIdle);
@@ -141,7 +141,7 @@ class NodeBudgetTest extends ReplicaTest {
         prepare(3, 1);
         cluster.nodeOptions(NodeOptions.builder().memoryBytesMax(64 << 10).build());
         PeerId leader = cluster.start().awaitLeader(SOON);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         propose(leader, "x".repeat(30_000));
         others(behind).forEach(this::checkpoint);
@@ -158,7 +158,7 @@ class NodeBudgetTest extends ReplicaTest {
         prepare(3, 1);
         cluster.nodeOptions(NodeOptions.builder().memoryBytesMax(64 << 10).build());
         PeerId leader = cluster.start().awaitLeader(SOON);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         propose(leader, "x".repeat(300_000));
         others(behind).forEach(this::checkpoint);
@@ -200,7 +200,7 @@ class NodeBudgetTest extends ReplicaTest {
     void aLeaderThatWaitsForMemoryHandsOverIfItsDiskHangs() {
         PeerId leader = startGroups(3, 2);
         node(leader).disk().stall(Duration.ofMinutes(1));
-        var unused = groups.get(1).propose(leader, Bytes.wrap(new byte[6 * ITEM_BYTES]));
+        var _ = groups.get(1).propose(leader, Bytes.wrap(new byte[6 * ITEM_BYTES]));
         run(10);
 
         var waiting = cluster.propose(leader, ITEM);
@@ -215,7 +215,7 @@ class NodeBudgetTest extends ReplicaTest {
     @Test
     void aFollowerForwardsNoMoreThanItsLeaderTakes() {
         PeerId leader = startGroups(3, 1);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "opens the session");
         var forwards = recordForwards(follower);
         Bytes command = Bytes.wrap(new byte[ITEM_BYTES / 2]);
@@ -252,7 +252,7 @@ class NodeBudgetTest extends ReplicaTest {
         options.pendingMax(10, 64 << 20);
         PeerId leader = startGroups(1, 1);
         Remote remote = remote("remote");
-        hooks(leader).query = query -> node(leader).takes(Duration.ofMillis(100));
+        hooks(leader).query = _ -> node(leader).takes(Duration.ofMillis(100));
 
         var large = many(8, () -> remote.call(client -> client.query(ITEM)));
         var local = many(10, () -> ask(leader));
@@ -267,8 +267,8 @@ class NodeBudgetTest extends ReplicaTest {
         options.requestTimeout(Duration.ofMillis(200));
         PeerId leader = startGroups(1, 1);
         Remote remote = remote("remote");
-        hooks(leader).apply = command -> node(leader).takes(Duration.ofSeconds(15));
-        var unused = send(leader, "blocks");
+        hooks(leader).apply = _ -> node(leader).takes(Duration.ofSeconds(15));
+        var _ = send(leader, "blocks");
 
         for (int i = 0; i < 20; i++) {
             many(1, () -> remote.call(client -> client.query(ITEM, ReadMode.LOCAL)));
@@ -282,7 +282,7 @@ class NodeBudgetTest extends ReplicaTest {
     @Test
     void anAnswerWithoutRoomIsAskedForAgainOrRefused() {
         PeerId leader = startGroups(1, 1);
-        hooks(leader).answer = answer -> ITEM;
+        hooks(leader).answer = _ -> ITEM;
         Remote remote = remote("remote");
         clientsHaveRoom = false;
         var repeated = remote.call(client -> client.query(SMALL));
@@ -300,7 +300,7 @@ class NodeBudgetTest extends ReplicaTest {
     @Test
     void queriesWhoseAnswersFindNoRoomDoNotKeepTheStateMachineBusy() {
         PeerId leader = startGroups(1, 1);
-        hooks(leader).answer = answer -> ITEM;
+        hooks(leader).answer = _ -> ITEM;
         Remote remote = remote("remote");
         clientsHaveRoom = false;
         budget(leader).open(Use.CLIENT_OUTPUT).acquire(budget(leader).bytesMax(Use.CLIENT_OUTPUT));
@@ -310,7 +310,7 @@ class NodeBudgetTest extends ReplicaTest {
                 .isEqualTo(30);
         assertThat(hooks(leader).queries - before).isBetween(1, 2);
 
-        hooks(leader).answer = answer -> SMALL;
+        hooks(leader).answer = _ -> SMALL;
         run(100);
         assertThat(cluster.await(remote.call(client -> client.query(SMALL)), SOON))
                 .isEqualTo(SMALL);
@@ -346,7 +346,7 @@ class NodeBudgetTest extends ReplicaTest {
                     for (String text : List.of("a", "cancelled", "b", "cancelled", "c", "d")) {
                         answers.add(replica(leader).propose(Bytes.ofUtf8(text)));
                         if (text.equals("cancelled")) {
-                            answers.remove(answers.size() - 1).cancel(true);
+                            answers.removeLast().cancel(true);
                         }
                     }
                 }));
@@ -392,7 +392,7 @@ class NodeBudgetTest extends ReplicaTest {
         Duration forever = ChronoUnit.FOREVER.getDuration();
         options.requestTimeout(forever).sessionTtl(forever).sleepAfter(forever).snapshotEvery(100, 1 << 20, forever);
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "a");
 
         cluster.crash(leader);

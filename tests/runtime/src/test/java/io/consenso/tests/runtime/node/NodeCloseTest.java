@@ -30,7 +30,7 @@ class NodeCloseTest extends EngineTest {
     private final Simulation simulation = new Simulation(1);
     private final SimulatedNode process = simulation.node(PeerId.of("alone"));
     private final HookedMachine.Hooks hooks = new HookedMachine.Hooks();
-    private final Node node = Node.start(process.transport(), self -> process.storage(), process.host());
+    private final Node node = Node.start(process.transport(), _ -> process.storage(), process.host());
     private int heard;
 
     NodeCloseTest() throws IOException {}
@@ -73,7 +73,7 @@ class NodeCloseTest extends EngineTest {
 
     private void propose(List<Replica> replicas) {
         process.run(() -> replicas.forEach(replica -> {
-            var unused = replica.propose(Bytes.EMPTY);
+            var _ = replica.propose(Bytes.EMPTY);
         }));
     }
 
@@ -87,7 +87,7 @@ class NodeCloseTest extends EngineTest {
     void slowStateMachinesEndAtTheSameTime() throws IOException {
         List<Replica> replicas = start(false, () -> {});
         // Each group is in the middle of a command when the one before it ends.
-        hooks.apply = command -> process.takes(SECOND);
+        hooks.apply = _ -> process.takes(SECOND);
         for (int i = 0; i < 10; i++) {
             for (int group = GROUPS - 1; group >= 0; group--) {
                 propose(List.of(replicas.get(group)));
@@ -101,7 +101,7 @@ class NodeCloseTest extends EngineTest {
     void aCallbackMayWaitForACheckpointOfAGroupThatClosesLater() throws IOException {
         List<Replica> replicas = start(false, () -> {});
         process.run(() -> {
-            var unused = replicas.get(0).propose(Bytes.EMPTY).thenRun(() -> {
+            var _ = replicas.get(0).propose(Bytes.EMPTY).thenRun(() -> {
                 process.takes(SECOND.multipliedBy(2));
                 process.host()
                         .await(replicas.get(1).checkpoint(), Duration.ofHours(1).toNanos());
@@ -116,7 +116,7 @@ class NodeCloseTest extends EngineTest {
         List<Replica> replicas = start(true, () -> {});
         hooks.writing = () -> process.takes(SECOND.multipliedBy(3));
         process.run(() -> {
-            var unused = replicas.get(1).propose(Bytes.EMPTY).thenRun(() -> {
+            var _ = replicas.get(1).propose(Bytes.EMPTY).thenRun(() -> {
                 process.takes(SECOND.multipliedBy(2));
                 process.host()
                         .await(replicas.get(0).checkpoint(), Duration.ofHours(1).toNanos());
@@ -150,7 +150,7 @@ class NodeCloseTest extends EngineTest {
 
     @Test
     void aCheckpointThatHasBegunIsFinished() throws IOException {
-        Replica replica = start(false, () -> {}).get(0);
+        Replica replica = start(false, () -> {}).getFirst();
         hooks.writing = () -> process.takes(Duration.ofMinutes(1));
         var checkpoint = replica.checkpoint();
         simulation.run(SECOND);

@@ -47,7 +47,7 @@ class NodeTest extends EngineTest {
         simulation = new Simulation(seed);
         process = simulation.node(PeerId.of("alone"));
         storage = new SlowStorage(process.storage());
-        node = Node.start(process.transport(), self -> storage, process.host());
+        node = Node.start(process.transport(), _ -> storage, process.host());
     }
 
     @AfterEach
@@ -58,7 +58,7 @@ class NodeTest extends EngineTest {
     @Test
     void aSecondCloseDoesNotCloseTheStorageUnderARunningReplica() {
         Replica replica = start("a");
-        hooks.apply = command -> process.takes(SECOND);
+        hooks.apply = _ -> process.takes(SECOND);
         CompletableFuture<Bytes> slow = propose(replica, "slow");
         simulation.run(Duration.ofMillis(500));
         CompletableFuture<?> first = inThread(node::close);
@@ -75,8 +75,8 @@ class NodeTest extends EngineTest {
     @Test
     void theStorageIsClosedAfterAReplicaThatAnotherThreadCloses() {
         Replica replica = start("a");
-        hooks.apply = command -> process.takes(SECOND);
-        var unused = propose(replica, "slow");
+        hooks.apply = _ -> process.takes(SECOND);
+        var _ = propose(replica, "slow");
         simulation.run(Duration.ofMillis(500));
         CompletableFuture<?> closed = inThread(replica::close);
         simulation.run(Duration.ofMillis(1));
@@ -107,7 +107,7 @@ class NodeTest extends EngineTest {
     @Test
     void aCommandMayCloseTheNode() {
         Replica replica = start("a");
-        hooks.apply = command -> closeNode();
+        hooks.apply = _ -> closeNode();
         CompletableFuture<Bytes> answer = propose(replica, "closes");
         simulation.run(SECOND);
         assertThat(answer).isDone();
@@ -134,7 +134,7 @@ class NodeTest extends EngineTest {
     void aGroupStartsAgainOnlyAfterTheLastWriteOfItsClosedReplica() {
         Replica replica = start("a");
         storage.writeTakes = SECOND;
-        var unused = propose(replica, "written late");
+        var _ = propose(replica, "written late");
         simulation.run(Duration.ofMillis(500));
         CompletableFuture<?> closed = inThread(replica::close);
         simulation.run(Duration.ofMillis(1));

@@ -53,7 +53,7 @@ final class SmallNode {
 
     /** Takes the volume, a file that marks the restart, the kind of state, the engine, its number, and all ports. */
     public static void main(String[] args) throws Exception {
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+        Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
             System.out.println("failed: " + failure);
             Runtime.getRuntime().halt(1);
         });
@@ -81,11 +81,11 @@ final class SmallNode {
                 .options(ReplicaOptions.builder()
                         .requestTimeout(Duration.ofMinutes(3))
                         .build())
-                .stateMachine(partition -> args[2].equals("heap") ? new InHeap() : new OnDisk())
+                .stateMachine(_ -> args[2].equals("heap") ? new InHeap() : new OnDisk())
                 .start(node, () -> wanted);
         for (int partition = 0; partition < COUNT; partition++) {
             boolean stalls = partition < STALLED;
-            orders.partition(partition).consume("outbox", event -> {
+            orders.partition(partition).consume("outbox", _ -> {
                 if (stalls && Files.notExists(restarted)) {
                     throw new IOException("the broker is down");
                 }

@@ -79,7 +79,7 @@ class SmallNodeTest {
                     .start());
         }
 
-        processes.get(0).waitFor(15, TimeUnit.MINUTES);
+        processes.getFirst().waitFor(15, TimeUnit.MINUTES);
 
         List<String> lines = Files.readAllLines(directory.resolve("output"));
         lines.forEach(System.out::println);

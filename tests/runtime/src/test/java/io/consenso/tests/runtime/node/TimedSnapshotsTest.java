@@ -28,7 +28,7 @@ class TimedSnapshotsTest extends EngineTest {
 
     private final Simulation simulation = new Simulation(1);
     private final SimulatedNode process = simulation.node(PeerId.of("alone"));
-    private final Node node = Node.start(process.transport(), self -> process.storage(), process.host());
+    private final Node node = Node.start(process.transport(), _ -> process.storage(), process.host());
     private final List<Replica> replicas = new ArrayList<>();
     private final List<Long> seconds = new ArrayList<>();
 
@@ -60,7 +60,7 @@ class TimedSnapshotsTest extends EngineTest {
     private void assertTurnsAfterACommand(Duration wait) {
         seconds.clear();
         process.run(() -> replicas.forEach(replica -> {
-            var unused = replica.propose(Bytes.EMPTY);
+            var _ = replica.propose(Bytes.EMPTY);
         }));
         simulation.run(wait.plusSeconds(30));
         assertThat(seconds).hasSize(GROUPS).doesNotHaveDuplicates();

@@ -103,7 +103,7 @@ class ManyGroupsTest extends EngineTest {
         start(2, PEERS);
         start(30, List.of(FIRST));
 
-        var unused = simulation
+        var _ = simulation
                 .node(FIRST)
                 .call(() -> replica(0, FIRST)
                         .propose(Bytes.EMPTY)
@@ -179,7 +179,7 @@ class ManyGroupsTest extends EngineTest {
         Map<PeerId, Integer> sent = new HashMap<>();
         simulation
                 .network()
-                .filter((from, to, group, frame) -> from.equals(FIRST) && sent.merge(to, 1, Integer::sum) == 2
+                .filter((from, to, _, _) -> from.equals(FIRST) && sent.merge(to, 1, Integer::sum) == 2
                         ? FrameFilter.Verdict.DROP
                         : FrameFilter.Verdict.DELIVER);
 
@@ -208,8 +208,7 @@ class ManyGroupsTest extends EngineTest {
         simulation.network().reset(FIRST, SECOND);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(SECOND) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
+                .filter((_, to, _, _) -> to.equals(SECOND) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
         simulation.run(Duration.ofMillis(200));
         simulation.network().unfilter();
 
@@ -220,7 +219,7 @@ class ManyGroupsTest extends EngineTest {
     void aHandOverToAFailedSuccessorEndsSoon() {
         Replica leader = startSlowLeader();
 
-        var unused = simulation.node(FIRST).call(() -> LeaderCalls.of(leader).transferLeadership(SECOND));
+        var _ = simulation.node(FIRST).call(() -> LeaderCalls.of(leader).transferLeadership(SECOND));
         simulation.node(SECOND).kill();
         simulation.run(Duration.ofMillis(50));
 
@@ -338,7 +337,7 @@ class ManyGroupsTest extends EngineTest {
     }
 
     private void dropFrames(Duration duration) {
-        simulation.network().filter((from, to, group, frame) -> FrameFilter.Verdict.DROP);
+        simulation.network().filter((_, _, _, _) -> FrameFilter.Verdict.DROP);
         simulation.run(duration);
         simulation.network().unfilter();
     }
@@ -379,7 +378,7 @@ class ManyGroupsTest extends EngineTest {
         SimulatedNode process = simulation.node(peer);
         try {
             if (!nodes.containsKey(peer)) {
-                nodes.put(peer, Node.start(process.transport(), self -> process.storage(), process.host()));
+                nodes.put(peer, Node.start(process.transport(), _ -> process.storage(), process.host()));
             }
             return nodes.get(peer)
                     .replica("g" + groups.size())

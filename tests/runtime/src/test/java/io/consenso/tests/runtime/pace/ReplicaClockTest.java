@@ -48,7 +48,7 @@ class ReplicaClockTest extends EngineTest {
      */
     @Test
     void s46_anInputThatArrivesDuringAPauseIsNotProcessedWithTheTimeBeforeThePause() throws IOException {
-        Node node = Node.start(new Receiving(process.transport()), self -> process.storage(), new PausingHost());
+        Node node = Node.start(new Receiving(process.transport()), _ -> process.storage(), new PausingHost());
         process.run(() -> replica = start(node));
         simulation.run(SECOND.multipliedBy(5));
         ticks.clear();
@@ -58,13 +58,13 @@ class ReplicaClockTest extends EngineTest {
         assertThat(isPauseDue).isFalse();
         assertThat(ticks)
                 .containsOnlyKeys("read", "disconnected")
-                .allSatisfy((input, tick) -> assertThat(tick).isGreaterThanOrEqualTo(resumedAt));
+                .allSatisfy((_, tick) -> assertThat(tick).isGreaterThanOrEqualTo(resumedAt));
         simulation.close();
     }
 
     private void propose(String command) {
         assertThat(replica).isNotNull();
-        var unused = replica.propose(Bytes.ofUtf8(command));
+        var _ = replica.propose(Bytes.ofUtf8(command));
     }
 
     private void pause() {
@@ -73,7 +73,7 @@ class ReplicaClockTest extends EngineTest {
         resumedAt = process.host().nanoTime() + pausedNanos;
         assertThat(replica).isNotNull();
         assertThat(receiver).isNotNull();
-        var unused = replica.query(Bytes.EMPTY);
+        var _ = replica.query(Bytes.EMPTY);
         receiver.onDisconnect(PeerId.of("other"));
     }
 
@@ -89,7 +89,7 @@ class ReplicaClockTest extends EngineTest {
     }
 
     private <M> EngineFactory<M> watched(EngineFactory<M> factory) {
-        return ForwardingEngine.around(factory, (boot, engine) -> new Watched<>(engine));
+        return ForwardingEngine.around(factory, (_, engine) -> new Watched<>(engine));
     }
 
     private final class Watched<M> extends ForwardingEngine<M> {

@@ -56,7 +56,7 @@ class ReplicaSleepTest extends ReplicaTest {
         propose(leader, "first");
         run(IDLE_MILLIS);
         AtomicLong wakes = new AtomicLong();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             wakes.addAndGet(WAKE.isOf(frame) ? 1 : 0);
             return Verdict.DELIVER;
         });
@@ -73,7 +73,7 @@ class ReplicaSleepTest extends ReplicaTest {
     @Test
     void aRequestOnAnyReplicaIsAnsweredAtOnce() {
         PeerId leader = startAsleep(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         long before = simulation.now();
         propose(follower, "a");
         assertThat(simulation.now() - before).isLessThan(Duration.ofMillis(50).toNanos());
@@ -102,7 +102,7 @@ class ReplicaSleepTest extends ReplicaTest {
     void aLocalReadStartsNoElection() {
         PeerId leader = startAsleep(3);
         long epoch = cluster.status(leader).epoch();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         for (int i = 0; i < 10; i++) {
             cluster.await(cluster.query(follower, Bytes.EMPTY, ReadMode.LOCAL), SOON);
             run(3_000);
@@ -126,7 +126,7 @@ class ReplicaSleepTest extends ReplicaTest {
         simulation.network().disconnectHints(0);
         node(leader).crash();
         run(60_000);
-        cluster.await(send(others(leader).get(0), "a"), Duration.ofSeconds(5));
+        cluster.await(send(others(leader).getFirst(), "a"), Duration.ofSeconds(5));
         assertThat(cluster.leader()).isPresent().isNotEqualTo(Optional.of(leader));
     }
 
@@ -134,12 +134,12 @@ class ReplicaSleepTest extends ReplicaTest {
     void theOthersSleepWhileAMemberIsDownAndWakeUpWhenItReturns() {
         PeerId leader = start(3);
         propose(leader, "a");
-        PeerId down = others(leader).get(0);
+        PeerId down = others(leader).getFirst();
         node(down).crash();
         propose(leader, "b");
         run(3 * IDLE_MILLIS);
         List<PeerId> receivers = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, _, _) -> {
             receivers.add(to);
             return Verdict.DELIVER;
         });
@@ -164,7 +164,7 @@ class ReplicaSleepTest extends ReplicaTest {
         prepare(3, 1);
         cluster.storage((node, storage) -> onRead(storage, index -> highestRead.merge(node.peer(), index, Math::max)));
         PeerId leader = cluster.start().awaitLeader(SOON);
-        PeerId down = others(leader).get(0);
+        PeerId down = others(leader).getFirst();
         node(down).crash();
         propose(leader, "sent from memory");
         restart(down);
@@ -187,7 +187,7 @@ class ReplicaSleepTest extends ReplicaTest {
             @Override
             public Log log(String group) {
                 Log log = super.log(group);
-                InvocationHandler reporting = (proxy, method, arguments) -> {
+                InvocationHandler reporting = (_, method, arguments) -> {
                     Object result = method.invoke(log, arguments);
                     if (method.getName().equals("entries")) {
                         ((List<?>) result).forEach(entry -> read.accept(((Entry) entry).index()));
@@ -210,7 +210,7 @@ class ReplicaSleepTest extends ReplicaTest {
     void aLeaderThatWasCutOffWhileItSleptCatchesUp() {
         PeerId old = startAsleep(3);
         cutOff(old);
-        PeerId other = others(old).get(0);
+        PeerId other = others(old).getFirst();
         propose(other, "b");
         run(3 * IDLE_MILLIS);
         simulation.network().heal();
@@ -248,7 +248,7 @@ class ReplicaSleepTest extends ReplicaTest {
         restart(LEARNER);
         run(2 * IDLE_MILLIS);
         AtomicLong sent = new AtomicLong();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, _, _, _) -> {
             sent.addAndGet(from.equals(LEARNER) ? 0 : 1);
             return Verdict.DELIVER;
         });
@@ -262,7 +262,7 @@ class ReplicaSleepTest extends ReplicaTest {
         long epoch = cluster.status(leader).epoch();
         for (int i = 0; i < 300; i++) {
             for (PeerId peer : others(leader)) {
-                var unused = cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL);
+                var _ = cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL);
             }
             run(10);
         }
@@ -284,7 +284,7 @@ class ReplicaSleepTest extends ReplicaTest {
     void lateFramesThatWakeOnlyTheFollowersStartNoElection() {
         PeerId leader = start(3);
         Map<PeerId, Frame> last = new HashMap<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, to, _, frame) -> {
             if (from.equals(leader) && ENGINE.isOf(frame)) {
                 last.put(to, Frame.of(frame));
             }
@@ -293,7 +293,7 @@ class ReplicaSleepTest extends ReplicaTest {
         run(IDLE_MILLIS);
         long epoch = cluster.status(leader).epoch();
 
-        simulation.network().filter((from, to, group, frame) -> to.equals(leader) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((_, to, _, _) -> to.equals(leader) ? Verdict.DROP : Verdict.DELIVER);
         node(leader)
                 .run(() -> others(leader).forEach(to -> node(leader).transport().send(GROUP, to, last.get(to))));
         run(50);
@@ -307,10 +307,10 @@ class ReplicaSleepTest extends ReplicaTest {
     @Test
     void aNewLearnerThatLacksTheEntryThatAddsItCatchesUpWhileTheOthersSleep() {
         prepare(4, 1);
-        cluster.voters(peer -> others(LEARNER)).joining(List.of(LEARNER)).start();
+        cluster.voters(_ -> others(LEARNER)).joining(List.of(LEARNER)).start();
         PeerId leader = cluster.awaitLeader(SOON);
         propose(leader, "a");
-        var unused = cluster.changeMembership(leader, now -> now.withLearner(LEARNER, "n4"));
+        var _ = cluster.changeMembership(leader, now -> now.withLearner(LEARNER, "n4"));
         runUntil(() -> cluster.status(leader).membership().contains(LEARNER));
         simulation.network().isolate(LEARNER);
         cutOff(LEARNER);
@@ -324,7 +324,7 @@ class ReplicaSleepTest extends ReplicaTest {
     @Test
     void aMemberThatSleptThroughCommandsCatchesUp() {
         PeerId leader = startAsleep(3);
-        PeerId deaf = others(leader).get(0);
+        PeerId deaf = others(leader).getFirst();
         deafen(deaf);
         propose(leader, "b");
         run(3 * IDLE_MILLIS);
@@ -337,7 +337,7 @@ class ReplicaSleepTest extends ReplicaTest {
     void aLeaderThatSleptThroughAnElectionStepsDown() {
         PeerId old = startAsleep(3);
         deafen(old);
-        PeerId other = others(old).get(0);
+        PeerId other = others(old).getFirst();
         propose(other, "b");
         run(3 * IDLE_MILLIS);
         assertThat(cluster.status(old).role()).isEqualTo(Role.LEADER);
@@ -375,7 +375,7 @@ class ReplicaSleepTest extends ReplicaTest {
     @Test
     void aRemovedVoterThatRestartsFallsSilent() {
         PeerId leader = start(4);
-        PeerId removed = others(leader).get(0);
+        PeerId removed = others(leader).getFirst();
         cluster.await(cluster.changeMembership(leader, now -> now.without(removed)), SOON);
         run(2_000);
         cluster.crash(removed);
@@ -386,14 +386,14 @@ class ReplicaSleepTest extends ReplicaTest {
     @Test
     void aRemovedFounderWithAnEmptyDiskDoesNotKeepTheOthersAwake() {
         PeerId leader = start(4);
-        PeerId removed = others(leader).get(0);
+        PeerId removed = others(leader).getFirst();
         cluster.await(cluster.changeMembership(leader, now -> now.without(removed)), SOON);
         cluster.crash(removed);
         node(removed).disk().wipe();
         cluster.restart(removed);
         run(3 * IDLE_MILLIS);
         AtomicLong sent = new AtomicLong();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             sent.addAndGet(ENGINE.isOf(frame) ? 1 : 0);
             return Verdict.DELIVER;
         });
@@ -427,7 +427,7 @@ class ReplicaSleepTest extends ReplicaTest {
 
     private PeerId startWithLearner() {
         prepare(4, 1);
-        cluster.voters(peer -> others(LEARNER)).joining(List.of(LEARNER)).start();
+        cluster.voters(_ -> others(LEARNER)).joining(List.of(LEARNER)).start();
         runUntil(() -> cluster.leader().isPresent());
         PeerId leader = cluster.leader().orElseThrow();
         cluster.await(cluster.changeMembership(leader, now -> now.withLearner(LEARNER, "n4")), SOON);

@@ -83,7 +83,7 @@ class ReplicaStopNoticeTest extends ReplicaTest {
     void aWrongNoticeShortensNoLease() {
         halt(startWithLeases());
         PeerId leader = startWithLeases();
-        PeerId other = others(leader).get(0);
+        PeerId other = others(leader).getFirst();
         long before = cluster.await(readByLease(leader), SOON).toLong();
         assertThat(notices).containsOnlyKeys(others(leader));
         node(leader)
@@ -99,7 +99,7 @@ class ReplicaStopNoticeTest extends ReplicaTest {
         }
 
         assertThat(write).isCompleted();
-        assertThat(during.get(0)).isCompletedWithValue(Bytes.ofLong(before));
+        assertThat(during.getFirst()).isCompletedWithValue(Bytes.ofLong(before));
         assertThat(readByLease(leader)).isNotCompleted();
     }
 
@@ -124,17 +124,17 @@ class ReplicaStopNoticeTest extends ReplicaTest {
 
     /** Halts the replica and records its notices. */
     private void halt(PeerId peer) {
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, to, _, frame) -> {
             if (from.equals(peer) && WAKE.isOf(frame) && frame.length() > Envelope.LENGTH) {
                 notices.put(to, Frame.of(frame));
             }
             return Verdict.DELIVER;
         });
-        hooks(peer).apply = command -> {
-            hooks(peer).apply = next -> {};
+        hooks(peer).apply = _ -> {
+            hooks(peer).apply = _ -> {};
             throw new AssertionError("expected by the test");
         };
-        var unused = send(peer, "halts");
+        var _ = send(peer, "halts");
         runUntil(() -> cluster.isHalted(peer));
         run(10);
         simulation.network().unfilter();

@@ -71,7 +71,7 @@ class SlowClockTest extends EngineTest {
     @Test
     void aHaltedLeaderRepeatsItsNotice() {
         PeerId leader = start();
-        simulation.network().filter((from, to, group, frame) -> ENGINE.isOf(frame) ? Verdict.DELIVER : Verdict.DROP);
+        simulation.network().filter((_, _, _, frame) -> ENGINE.isOf(frame) ? Verdict.DELIVER : Verdict.DROP);
         halt(leader);
         simulation.run(Duration.ofMillis(100));
         simulation.network().unfilter();
@@ -83,7 +83,7 @@ class SlowClockTest extends EngineTest {
         PeerId leader = start();
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((from, _, _, frame) ->
                         from.equals(leader) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         // For the leader, the others are too quiet to take over, but it does not step down yet.
         simulation.run(Duration.ofSeconds(40));
@@ -126,7 +126,7 @@ class SlowClockTest extends EngineTest {
         start();
         PEERS.forEach(peer -> simulation.node(peer).kill());
         PEERS.forEach(peer -> simulation.node(peer).restart());
-        assertServesWithin(PEERS.get(0), Duration.ofSeconds(3));
+        assertServesWithin(PEERS.getFirst(), Duration.ofSeconds(3));
     }
 
     /** Thousands of elections at once delay all frames by seconds. */
@@ -136,8 +136,8 @@ class SlowClockTest extends EngineTest {
         PEERS.forEach(peer -> simulation.node(peer).kill());
         PEERS.forEach(peer -> simulation.node(peer).restart());
         simulation.run(Duration.ofMillis(10));
-        simulation.runUntil(() -> replica(PEERS.get(0)).status().leader().isPresent(), Duration.ofSeconds(5));
-        PeerId leader = replica(PEERS.get(0)).status().leader().orElseThrow();
+        simulation.runUntil(() -> replica(PEERS.getFirst()).status().leader().isPresent(), Duration.ofSeconds(5));
+        PeerId leader = replica(PEERS.getFirst()).status().leader().orElseThrow();
         long epoch = replica(leader).status().epoch();
         simulation.run(Duration.ofMillis(20));
 
@@ -154,7 +154,7 @@ class SlowClockTest extends EngineTest {
         PEERS.forEach(peer -> simulation.node(peer).kill());
         simulation.network().options(LinkOptions.reliable().withDelay(Duration.ofSeconds(1), Duration.ofMillis(500)));
         PEERS.forEach(peer -> simulation.node(peer).restart());
-        assertServesWithin(PEERS.get(0), Duration.ofMinutes(2));
+        assertServesWithin(PEERS.getFirst(), Duration.ofMinutes(2));
     }
 
     @Test
@@ -200,18 +200,18 @@ class SlowClockTest extends EngineTest {
             simulation.node(peer).start();
         }
         simulation.run(Duration.ofSeconds(60));
-        assertServesWithin(PEERS.get(0), TWO_TIMEOUTS);
+        assertServesWithin(PEERS.getFirst(), TWO_TIMEOUTS);
         simulation.run(Duration.ofSeconds(30));
         long sent = simulation.network().sent();
         simulation.run(Duration.ofSeconds(12));
         assertThat(simulation.network().sent() - sent).isLessThanOrEqualTo(8);
-        return replica(PEERS.get(0)).status().leader().orElseThrow();
+        return replica(PEERS.getFirst()).status().leader().orElseThrow();
     }
 
     private void startNode(SimulatedNode process) {
         PeerId self = process.peer();
         try {
-            Node node = Node.start(process.transport(), id -> process.storage(), process.host());
+            Node node = Node.start(process.transport(), _ -> process.storage(), process.host());
             for (int i = 0; i < OTHER_GROUPS; i++) {
                 builder(node, self + "-" + i, new HookedMachine.Hooks())
                         .voters(List.of(self))
@@ -237,10 +237,10 @@ class SlowClockTest extends EngineTest {
     }
 
     private void halt(PeerId peer) {
-        hooks(peer).apply = command -> {
+        hooks(peer).apply = _ -> {
             throw new AssertionError("expected by the test");
         };
-        var unused = write(peer);
+        var _ = write(peer);
         assertThat(simulation.runUntil(() -> replica(peer).status().fault().isPresent(), TWO_TIMEOUTS))
                 .isTrue();
     }

@@ -31,17 +31,17 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
     static final Schema<String, Bytes, String, Bytes> SCHEMA = Schema.of(Codec.UTF8, Codec.UTF8);
     static final Table<Long, String> ARTICLES = Table.of("articles", Long.class, Codec.UTF8);
     static final TableIndex<String, Long, String> BY_CODE =
-            ARTICLES.index("by-code", String.class, (id, text) -> code(id)).unique();
+            ARTICLES.index("by-code", String.class, (id, _) -> code(id)).unique();
     static final TableIndex<String, Long, String> BY_SHELF =
-            ARTICLES.index("by-shelf", String.class, (id, text) -> code(id / 3));
+            ARTICLES.index("by-shelf", String.class, (id, _) -> code(id / 3));
 
     /** Runs in place of {@link #prefetch}. */
     volatile BiConsumer<String, TablePrefetcher> hint = Catalog::nameRows;
 
     long memoryBytes = 64 << 20;
 
-    volatile Consumer<String> onApply = command -> {};
-    volatile Consumer<String> onKey = command -> {};
+    volatile Consumer<String> onApply = _ -> {};
+    volatile Consumer<String> onKey = _ -> {};
 
     Catalog() {
         super(SCHEMA, List.of(ARTICLES), List.of(BY_CODE, BY_SHELF));
@@ -141,7 +141,7 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
     @Override
     protected List<MigrationStep> migrationSteps() {
         return List.of(2, 3, LAST_VERSION).stream()
-                .map(version -> MigrationStep.convert(version, ARTICLES, ARTICLES, (id, article) -> article + version))
+                .map(version -> MigrationStep.convert(version, ARTICLES, ARTICLES, (_, article) -> article + version))
                 .toList();
     }
 

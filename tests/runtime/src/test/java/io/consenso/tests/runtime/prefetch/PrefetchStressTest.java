@@ -104,7 +104,7 @@ class PrefetchStressTest {
         reads.incrementAndGet();
         long id = ThreadLocalRandom.current().nextLong(ARTICLE_COUNT);
         rows.scan(ARTICLES.all().from(id), 8);
-        rows.get(ARTICLES, id, article -> readOn(rows));
+        rows.get(ARTICLES, id, _ -> readOn(rows));
     }
 
     private void proposeUntilStopped() {
@@ -112,11 +112,11 @@ class PrefetchStressTest {
         while (!isStopped) {
             Replica replica = replicas.get(nodes.get(random.nextInt(nodes.size())));
             CompletableFuture.allOf(IntStream.range(0, 16)
-                            .mapToObj(any ->
-                                    VERBS.get(random.nextInt(VERBS.size())) + " " + random.nextInt(ARTICLE_COUNT))
+                            .mapToObj(
+                                    _ -> VERBS.get(random.nextInt(VERBS.size())) + " " + random.nextInt(ARTICLE_COUNT))
                             .map(command -> replica.propose(Bytes.ofUtf8(command)))
                             .toArray(CompletableFuture[]::new))
-                    .handle((done, failure) -> true)
+                    .handle((_, _) -> true)
                     .join();
         }
     }
@@ -131,7 +131,7 @@ class PrefetchStressTest {
         await(() -> found.addAll(replicas.values().stream()
                 .filter(replica -> replica.status().role() == Role.LEADER)
                 .toList()));
-        return found.get(0);
+        return found.getFirst();
     }
 
     /** Closes a member, lets the others drop the log that it lacks, and waits until it has restored their snapshot. */

@@ -75,7 +75,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
 
     private final class AuditedHost extends SlowHost implements AuditingHost {
         AuditedHost(PeerId peer, Host host) {
-            super(host, () -> isSlow, openLanes.computeIfAbsent(peer, any -> new AtomicInteger()));
+            super(host, () -> isSlow, openLanes.computeIfAbsent(peer, _ -> new AtomicInteger()));
         }
     }
 
@@ -114,7 +114,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
     }
 
     private List<Boolean> misses(PeerId peer) {
-        return misses.computeIfAbsent(peer, any -> new ArrayList<>());
+        return misses.computeIfAbsent(peer, _ -> new ArrayList<>());
     }
 
     /** Sends a command for every so many articles, all at once, and waits until each member has applied them. */
@@ -159,8 +159,8 @@ class PrefetchTest extends ClusterTest<StateMachine> {
     @ValueSource(strings = {"get", "follow", "code", "first", "shelf", "range"})
     void eachMemberWithAHintFindsItsRowsInTheCache(String verb) {
         startWithArticles(3);
-        PeerId without = others(cluster.awaitLeader(SOON)).get(0);
-        hints.put(without, (command, rows) -> {});
+        PeerId without = others(cluster.awaitLeader(SOON)).getFirst();
+        hints.put(without, (_, _) -> {});
 
         sendAll(9, id -> verb + " " + id);
 
@@ -174,7 +174,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
 
         sendAll(48, id -> "page " + id);
 
-        assertFewMisses(cluster.peers().get(0), 22);
+        assertFewMisses(cluster.peers().getFirst(), 22);
     }
 
     @Test
@@ -183,7 +183,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         List<Integer> distances = new ArrayList<>();
         hints.put(
                 only,
-                (command, rows) -> distances.add(Integer.parseInt(command.split(" ", -1)[1])
+                (command, _) -> distances.add(Integer.parseInt(command.split(" ", -1)[1])
                         - misses(only).size()));
 
         sendAll(1, id -> "nothing " + id + (id < 200 ? " key" + id + " " + "x".repeat(32 << 10) : ""));
@@ -194,7 +194,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
     @Test
     void wideHintsAreBoundedToo() {
         PeerId only = start(1, 1);
-        sendAll(ARTICLE_COUNT, id -> "add 0");
+        sendAll(ARTICLE_COUNT, _ -> "add 0");
         List<Integer> distances = new ArrayList<>();
         hints.put(only, (command, rows) -> {
             distances.add(
@@ -212,10 +212,10 @@ class PrefetchTest extends ClusterTest<StateMachine> {
     @Test
     void hangingHintsOfOneGroupLeaveLanesToTheOthers() {
         prepare(1, 1);
-        PeerId only = cluster.peers().get(0);
+        PeerId only = cluster.peers().getFirst();
         SimulatedCluster<StateMachine> hanging = cluster.furtherGroup("hanging", engine(), this::machine);
         var healthyHints = new AtomicInteger();
-        hints.put(only, (command, rows) -> {
+        hints.put(only, (command, _) -> {
             if (command.startsWith("add")) {
                 node(only).takes(Duration.ofMinutes(1));
             } else {
@@ -266,7 +266,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
     void idempotencyKeysNeedNoHint(boolean prefetches) {
         PeerId only = start(1, 1);
         sendAll(1, id -> "nothing 0 key" + id);
-        hints.put(only, (command, rows) -> {});
+        hints.put(only, (_, _) -> {});
         isSlow = prefetches;
         emptyCaches();
 
@@ -285,8 +285,8 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         startWithArticles(3);
         sendAll(2, id -> verb + " " + id);
         emptyCaches();
-        PeerId without = cluster.peers().get(0);
-        hints.put(without, (command, rows) -> {});
+        PeerId without = cluster.peers().getFirst();
+        hints.put(without, (_, _) -> {});
 
         run(Duration.ofMinutes(5).toMillis());
 
@@ -299,8 +299,8 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         start(3, 1);
         sendAll(1, id -> "remind " + id);
         emptyCaches();
-        PeerId without = cluster.peers().get(0);
-        hints.put(without, (command, rows) -> {});
+        PeerId without = cluster.peers().getFirst();
+        hints.put(without, (_, _) -> {});
 
         sendAll(8, id -> "cancel " + id);
 
@@ -318,14 +318,14 @@ class PrefetchTest extends ClusterTest<StateMachine> {
                 rows.scan(
                         ARTICLES.all().descending(),
                         random.nextInt(),
-                        article -> Thread.currentThread().interrupt());
+                        _ -> Thread.currentThread().interrupt());
             case 5 -> rows.get(ARTICLES, 1L, article -> Long.parseLong(article));
             default -> readForEver(rows, () -> {});
         }
     }
 
     private static void readForEver(TablePrefetcher rows, Runnable onRead) {
-        rows.get(ARTICLES, 0L, article -> {
+        rows.get(ARTICLES, 0L, _ -> {
             onRead.run();
             readForEver(rows, onRead);
         });
@@ -337,8 +337,8 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         List<PeerId> peers = cluster.peers();
         var random = new Random(1);
         var calls = new AtomicInteger();
-        hints.put(peers.get(0), (command, rows) -> {});
-        hints.put(peers.get(1), (command, rows) -> {
+        hints.put(peers.get(0), (_, _) -> {});
+        hints.put(peers.get(1), (_, rows) -> {
             calls.incrementAndGet();
             misbehave(peers.get(1), random, rows);
         });
@@ -349,7 +349,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
                 for (int count = 0; count < 30; count++) {
                     String key = random.nextBoolean() ? "" : " key" + random.nextInt(200);
                     String verb = verbs.get(random.nextInt(verbs.size()));
-                    var unused = send(peers.get(count % 3), verb + " " + random.nextInt(2 * ARTICLE_COUNT) + key);
+                    var _ = send(peers.get(count % 3), verb + " " + random.nextInt(2 * ARTICLE_COUNT) + key);
                 }
                 run(30_000);
             }
@@ -380,10 +380,10 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         PeerId leader = cluster.awaitLeader(SOON);
         cluster.await(send(leader, "nothing 0"), SOON);
         var reads = new AtomicInteger();
-        hints.put(leader, (command, rows) -> readForEver(rows, reads::incrementAndGet));
+        hints.put(leader, (_, rows) -> readForEver(rows, reads::incrementAndGet));
         deafen(leader);
 
-        var unused = send(leader, "get 1");
+        var _ = send(leader, "get 1");
         run(500);
 
         assertThat(reads).hasValueBetween(1_000, 4_096);
@@ -392,11 +392,11 @@ class PrefetchTest extends ClusterTest<StateMachine> {
     @Test
     void hangingHintsOfManyGroupsTakeOnlyTheLanesOfTheNodeAndDelayNothing() {
         prepare(1, 1);
-        PeerId only = cluster.peers().get(0);
+        PeerId only = cluster.peers().getFirst();
         List<SimulatedCluster<StateMachine>> groups = IntStream.range(0, 5)
                 .mapToObj(number -> cluster.furtherGroup("group-" + number, engine(), this::machine))
                 .toList();
-        hints.put(only, (command, rows) -> node(only).takes(Duration.ofMinutes(1)));
+        hints.put(only, (_, _) -> node(only).takes(Duration.ofMinutes(1)));
         cluster.start();
         groups.forEach(group -> group.awaitLeader(SOON));
 
@@ -419,7 +419,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         List<Integer> distances = new ArrayList<>();
         hints.put(
                 only,
-                (command, rows) -> distances.add(Integer.parseInt(command.split(" ", -1)[1])
+                (command, _) -> distances.add(Integer.parseInt(command.split(" ", -1)[1])
                         - misses(only).size()));
 
         IntStream.range(0, 3_000)
@@ -438,7 +438,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         isSlow = false;
         PeerId only = start(1, 1);
         List<String> named = new ArrayList<>();
-        hints.put(only, (command, rows) -> named.add(command));
+        hints.put(only, (command, _) -> named.add(command));
         sendAll(8, id -> "add " + id);
         assertThat(named).isEmpty();
 
@@ -459,7 +459,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         offersCodec = false;
         PeerId only = start(1, 1);
         List<String> named = new ArrayList<>();
-        hints.put(only, (command, rows) -> named.add(command));
+        hints.put(only, (command, _) -> named.add(command));
 
         sendAll(8, id -> "add " + id);
 

@@ -38,12 +38,12 @@ final class PrefetchTrial {
                 .replicas(3)
                 .clients(4)
                 .faultyFor(Duration.ofSeconds(8))
-                .workload((random, client) -> Request.command("", Catalog.SCHEMA, command(random)));
+                .workload((random, _) -> Request.command("", Catalog.SCHEMA, command(random)));
         for (int run = 0; hints.get() == 0; run++) {
             if (run == RUNS_MAX) {
                 throw new AssertionError("no run has prefetched");
             }
-            var unused = trial.runOnce(seed * RUNS_MAX + run);
+            var _ = trial.runOnce(seed * RUNS_MAX + run);
         }
     }
 

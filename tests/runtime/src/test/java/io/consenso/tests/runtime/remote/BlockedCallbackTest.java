@@ -70,14 +70,14 @@ class BlockedCallbackTest extends RemoteTest {
             for (int i = 0; i < count; i++) {
                 CompletableFuture<?> future = call.get();
                 futures.add(future);
-                var unused = future.whenComplete((value, failure) -> callback.run());
+                var _ = future.whenComplete((_, _) -> callback.run());
             }
         });
     }
 
     /** Returns a follower that no request leaves. */
     private PeerId cutOffFollower() {
-        PeerId follower = others(start(3)).get(0);
+        PeerId follower = others(start(3)).getFirst();
         simulation.network().isolate(follower);
         return follower;
     }
@@ -136,7 +136,7 @@ class BlockedCallbackTest extends RemoteTest {
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         submit(REMOTE, 1, () -> client.propose(COMMAND), () -> {
             block(REMOTE, new CompletableFuture<>(), Duration.ofMillis(DEADLINE_MILLIS));
-            var unused = client.propose(COMMAND).thenRun(() -> release.complete(true));
+            var _ = client.propose(COMMAND).thenRun(() -> release.complete(true));
             block(REMOTE, release, FOR_EVER);
         });
         submit(REMOTE, 255, () -> client.propose(COMMAND), () -> block(REMOTE, release, FOR_EVER));
@@ -166,7 +166,7 @@ class BlockedCallbackTest extends RemoteTest {
         List<CompletableFuture<?>> plain = new ArrayList<>();
         node(REMOTE).run(() -> plain.add(client.propose(COMMAND)));
         run(DEADLINE_MILLIS);
-        assertThat(plain.get(0)).isCompletedExceptionally();
+        assertThat(plain.getFirst()).isCompletedExceptionally();
         run(1_000);
         assertThat(returned).isEqualTo(40);
         assertThat(blockedMax).isOne();
@@ -252,7 +252,7 @@ class BlockedCallbackTest extends RemoteTest {
     void tracedFuturesWithoutCallbacksPassLanesThatAllBlock() {
         PeerId follower = cutOffFollower();
         Replica replica = replica(follower);
-        CallTracing.of(replica).setTracer((group, operation) -> failure -> {});
+        CallTracing.of(replica).setTracer((_, _) -> _ -> {});
         passAllLanes(follower, replica, replica::health);
     }
 
@@ -307,7 +307,7 @@ class BlockedCallbackTest extends RemoteTest {
         Replica replica = replica(only);
         node(only)
                 .run(() -> replica.batch(() -> {
-                    var unused = replica.propose(COMMAND).thenRun(() -> block(only, futures.get(0), FOR_EVER));
+                    var _ = replica.propose(COMMAND).thenRun(() -> block(only, futures.getFirst(), FOR_EVER));
                     futures.add(replica.propose(COMMAND));
                 }));
         run(100);
@@ -317,7 +317,7 @@ class BlockedCallbackTest extends RemoteTest {
             return CompletableFuture.completedFuture(true);
         });
         run(DEADLINE_MILLIS);
-        assertThat(futures.get(0)).isCompleted();
+        assertThat(futures.getFirst()).isCompleted();
         assertThat(closed).isCompleted();
     }
 
@@ -328,14 +328,14 @@ class BlockedCallbackTest extends RemoteTest {
         Replica replica = replica(only);
         node(only)
                 .run(() -> replica.batch(() -> {
-                    var unused = replica.propose(COMMAND).thenRun(() -> {
+                    var _ = replica.propose(COMMAND).thenRun(() -> {
                         replica.close();
-                        block(only, futures.get(0), FOR_EVER);
+                        block(only, futures.getFirst(), FOR_EVER);
                     });
                     futures.add(replica.propose(COMMAND));
                 }));
         run(DEADLINE_MILLIS);
-        assertThat(futures.get(0)).isCompleted();
+        assertThat(futures.getFirst()).isCompleted();
         assertThat(returned).isOne();
     }
 

@@ -146,7 +146,7 @@ class CommandLogTest extends ClusterTest<ReplicatedState> implements LogNotices 
                     .doesNotHaveDuplicates()
                     .containsAll(kept.stream().map(LoggedCommand::payload).toList());
             // Only the commands that were being resent where the log begins may appear at another copy.
-            long settled = kept.get(0).timeMillis() + 10_000;
+            long settled = kept.getFirst().timeMillis() + 10_000;
             int later = (int) exact.stream()
                     .filter(command -> command.timeMillis() <= settled)
                     .count();
@@ -167,7 +167,7 @@ class CommandLogTest extends ClusterTest<ReplicatedState> implements LogNotices 
             PeerId leader = cluster.awaitLeader(SOON);
             simulation.network().options(LinkOptions.reliable().withLoss(0.1).withDuplication(0.2));
             for (int i = 0; i < 60; i++) {
-                var unused = send(cluster.peers().get(i % 3), prefix + round + "-" + i);
+                var _ = send(cluster.peers().get(i % 3), prefix + round + "-" + i);
                 run(5);
                 if (i == 50) {
                     simulation.network().isolate(leader);
@@ -178,7 +178,7 @@ class CommandLogTest extends ClusterTest<ReplicatedState> implements LogNotices 
             simulation.network().options(LinkOptions.reliable());
             run(20_000);
             // This session outlives the others.
-            cluster.await(send(cluster.peers().get(0), prefix + round), SOON);
+            cluster.await(send(cluster.peers().getFirst(), prefix + round), SOON);
             run(25_000);
         }
     }
@@ -224,7 +224,7 @@ class CommandLogTest extends ClusterTest<ReplicatedState> implements LogNotices 
         cluster.await(send(leader, "acknowledged"), SOON);
         run(500);
         simulation.network().isolate(leader);
-        var unused = send(leader, "lost");
+        var _ = send(leader, "lost");
         run(100);
         long committed = history(leader).committedIndex();
         assertThat(commands(stored(leader, 0)))

@@ -55,7 +55,7 @@ class ForwardedCallTest extends RemoteTest {
         propose(leader, "a");
         run(500);
 
-        transfer(witness, followers.get(0));
+        transfer(witness, followers.getFirst());
         cluster.loseDisk(leader);
 
         assertThat(cluster.await(at(witness, admin -> admin.replaceStorage(leader)), SOON)
@@ -67,11 +67,11 @@ class ForwardedCallTest extends RemoteTest {
     @Test
     void aFollowerRemovesTheLeaderAndThenItself() {
         PeerId leader = start(4);
-        assertThat(change(others(leader).get(0), now -> now.without(leader)).voters())
+        assertThat(change(others(leader).getFirst(), now -> now.without(leader)).voters())
                 .containsExactlyElementsOf(others(leader));
 
         runUntil(() -> cluster.leader().filter(next -> !next.equals(leader)).isPresent());
-        PeerId follower = others(leader, cluster.leader().orElseThrow()).get(0);
+        PeerId follower = others(leader, cluster.leader().orElseThrow()).getFirst();
         assertThat(change(follower, now -> now.without(follower)).voters())
                 .containsExactlyElementsOf(others(leader, follower));
     }
@@ -79,7 +79,7 @@ class ForwardedCallTest extends RemoteTest {
     @Test
     void refusalsArriveAndTheDirectCallStillFailsOnAFollower() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
 
         assertThat(failureOf(at(follower, admin -> admin.replaceStorage(PeerId.of("nobody")))))
                 .isInstanceOf(ConsensusException.ChangeRefused.class)
@@ -112,10 +112,10 @@ class ForwardedCallTest extends RemoteTest {
     @Test
     void copiesOfACallAreNotExecutedEvenAfterARestartOfTheLeader() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         run(500);
         List<Bytes> sent = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, _, group, frame) -> {
             if (group.equals(CHANNEL) && from.equals(follower)) {
                 sent.add(frame);
             }
@@ -145,11 +145,11 @@ class ForwardedCallTest extends RemoteTest {
         PeerId leader = start(5);
         List<PeerId> followers = others(leader);
         LinkOptions bad = LinkOptions.reliable().withLoss(0.3).withDuplication(0.5);
-        simulation.network().options(leader, followers.get(0), bad);
-        simulation.network().options(followers.get(0), leader, bad);
+        simulation.network().options(leader, followers.getFirst(), bad);
+        simulation.network().options(followers.getFirst(), leader, bad);
 
         for (PeerId removed : followers.subList(1, 3)) {
-            assertThat(change(followers.get(0), now -> now.without(removed)).contains(removed))
+            assertThat(change(followers.getFirst(), now -> now.without(removed)).contains(removed))
                     .isFalse();
         }
     }
@@ -165,21 +165,21 @@ class ForwardedCallTest extends RemoteTest {
         run(1_000);
 
         cluster.crash(leader);
-        node(followers.get(0)).run(replica(followers.get(0))::close);
+        node(followers.getFirst()).run(replica(followers.getFirst())::close);
 
         assertThat(calls).allMatch(call -> failureOf(call) instanceof ConsensusException.OutcomeUnknown);
-        assertThat(failureOf(at(followers.get(0), ReplicaAdmin::members)))
+        assertThat(failureOf(at(followers.getFirst(), ReplicaAdmin::members)))
                 .isInstanceOf(ConsensusException.Halted.class);
     }
 
     @Test
     void aRemovedMemberChangesNothing() {
         PeerId leader = start(4);
-        PeerId removed = others(leader).get(0);
+        PeerId removed = others(leader).getFirst();
         run(500);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, group, _) ->
                         to.equals(removed) && group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
         change(leader, now -> now.without(removed));
         assertThat(cluster.status(removed).leader()).contains(leader);
@@ -187,7 +187,7 @@ class ForwardedCallTest extends RemoteTest {
         assertThat(failureOf(at(
                         removed,
                         admin ->
-                                admin.transferLeadership(others(leader, removed).get(0)))))
+                                admin.transferLeadership(others(leader, removed).getFirst()))))
                 .isInstanceOf(ConsensusException.NotLeader.class);
         assertThat(cluster.leader()).contains(leader);
     }
@@ -216,14 +216,14 @@ class ForwardedCallTest extends RemoteTest {
     @Test
     void aForwardedCallNeedsTheCertificateOfAnAdministrator() {
         prepare(3, 1);
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+        cluster.transport((_, inner) -> new ForwardingTransport(inner) {
             @Override
             public boolean mayAdminister(PeerId peer) {
                 return !peer.equals(REMOTE);
             }
         });
         PeerId leader = cluster.start().awaitLeader(SOON);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         reachOnly(follower);
 
         assertThat(administer(Admin::members).voters()).hasSize(3);

@@ -35,7 +35,7 @@ class GroupAdminTest extends RemoteTest {
         PeerId leader = await(admin -> admin.transferLeadership(other));
         assertThat(leader).isEqualTo(other);
         assertThat(cluster.awaitLeader(SOON)).isEqualTo(other);
-        PeerId removed = others(caller, other).get(0);
+        PeerId removed = others(caller, other).getFirst();
         assertThat(await(admin -> admin.changeMembership(before.without(removed)))
                         .voters())
                 .containsExactlyInAnyOrder(caller, other);

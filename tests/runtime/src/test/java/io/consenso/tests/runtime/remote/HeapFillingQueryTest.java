@@ -195,7 +195,7 @@ class HeapFillingQueryTest extends RemoteTest {
             }
         };
         prepare(3, 1);
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+        cluster.transport((_, inner) -> new ForwardingTransport(inner) {
                     @Override
                     public void send(String group, PeerId to, Frame frame) {
                         Runnable throwing = group.equals(GROUP) ? beforeNextSend.remove(self()) : null;

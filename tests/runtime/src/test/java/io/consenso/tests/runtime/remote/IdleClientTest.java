@@ -24,9 +24,9 @@ class IdleClientTest extends RemoteTest {
     @ValueSource(booleans = {true, false})
     void followsTheGroupAcrossRestartsAndTwoMoves(boolean wasUsed) {
         prepare(3, 1);
-        cluster.voters(peer -> List.of(cluster.peer(1)))
+        cluster.voters(_ -> List.of(cluster.peer(1)))
                 .joining(others(cluster.peer(1)))
-                .transport((node, inner) -> new ForwardingTransport(inner) {
+                .transport((_, inner) -> new ForwardingTransport(inner) {
                     @Override
                     public Optional<String> addressOf(PeerId peer) {
                         return Optional.of(peer.value());
@@ -63,7 +63,7 @@ class IdleClientTest extends RemoteTest {
         PeerId leader = start(3);
         run(60_000);
         long before = simulation.network().sent(GROUP);
-        var unused = openKnowingOnly(leader);
+        var _ = openKnowingOnly(leader);
         run(60_000);
         // One question and one answer for each member.
         assertThat(simulation.network().sent(GROUP) - before).isEqualTo(6);

@@ -69,7 +69,7 @@ class RejectionCodeTest extends ClusterTest<ReplicatedState> {
         for (Supplier<ReplicatedState> next : STYLES) {
             style = next;
             PeerId leader = start(3, 1);
-            PeerId follower = others(leader).get(0);
+            PeerId follower = others(leader).getFirst();
             cluster.await(send(follower, "opens the session"), SOON);
             deafen(follower);
 

@@ -32,13 +32,13 @@ class RemoteBatchTest extends RemoteTest {
     void commandsOfALoopShareAFrameAndSoDoThoseOfTheirCallbacks() {
         start(3);
         execute("opens the session");
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, _, _, _) -> {
             frames += from.equals(REMOTE) ? 1 : 0;
             return Verdict.DELIVER;
         });
 
         List<Long> replies = cluster.await(
-                remotely(open -> times(100, () -> open.propose(COMMAND).thenCompose(reply -> open.propose(COMMAND)))),
+                remotely(open -> times(100, () -> open.propose(COMMAND).thenCompose(_ -> open.propose(COMMAND)))),
                 SOON);
 
         assertThat(replies).isSorted().startsWith(102L).endsWith(201L);
@@ -49,8 +49,8 @@ class RemoteBatchTest extends RemoteTest {
         List<CompletableFuture<Bytes>> calls =
                 Stream.generate(call).limit(count).toList();
         return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done ->
-                        calls.stream().map(reply -> reply.join().toLong()).toList());
+                .thenApply(
+                        _ -> calls.stream().map(reply -> reply.join().toLong()).toList());
     }
 
     @Test
@@ -60,7 +60,7 @@ class RemoteBatchTest extends RemoteTest {
         long before = cluster.replica(leader).orElseThrow().status().appliedIndex();
         CompletableFuture<Boolean> release = new CompletableFuture<>();
 
-        CompletableFuture<Bytes> second = remotely(open -> open.propose(COMMAND).thenCompose(first -> {
+        CompletableFuture<Bytes> second = remotely(open -> open.propose(COMMAND).thenCompose(_ -> {
             CompletableFuture<Bytes> next = open.propose(COMMAND);
             node(REMOTE).host().await(release, Duration.ofMinutes(1).toNanos());
             return next;
@@ -96,7 +96,7 @@ class RemoteBatchTest extends RemoteTest {
                         }
                     }
                 };
-                var unused = Client.open(noisy, "noisy", limits, node(REMOTE).host());
+                var _ = Client.open(noisy, "noisy", limits, node(REMOTE).host());
             });
             run(1_000);
         } finally {

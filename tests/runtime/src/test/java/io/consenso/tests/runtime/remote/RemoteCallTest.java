@@ -36,7 +36,7 @@ class RemoteCallTest extends RemoteTest {
     void aClientThatClosesGivesItsSessionBackOnEveryReplica() {
         PeerId leader = start(3);
         execute("a");
-        cluster.await(cluster.transferLeadership(leader, others(leader).get(0)), SOON);
+        cluster.await(cluster.transferLeadership(leader, others(leader).getFirst()), SOON);
         closeClient();
         assertAllAgree();
         assertThat(cluster.peers())
@@ -63,10 +63,9 @@ class RemoteCallTest extends RemoteTest {
         administer(Admin::members);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        from.equals(leader) && to.equals(REMOTE) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((from, to, _, _) -> from.equals(leader) && to.equals(REMOTE) ? Verdict.DROP : Verdict.DELIVER);
         var transfer = remotely(
-                client -> client.admin().transferLeadership(others(leader).get(0)));
+                client -> client.admin().transferLeadership(others(leader).getFirst()));
         run(3_100);
 
         assertThat(transfer).isDone();
@@ -91,7 +90,7 @@ class RemoteCallTest extends RemoteTest {
         execute("a");
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, _, frame) ->
                         frame.length() > LARGE_BYTES && ++largeFrames == 1 ? Verdict.DROP : Verdict.DELIVER);
         var answer = remotely(client -> client.query(Bytes.wrap(new byte[LARGE_BYTES])));
         run(500);
@@ -116,7 +115,7 @@ class RemoteCallTest extends RemoteTest {
     }
 
     private void countLargeFrames() {
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             largeFrames += frame.length() > LARGE_BYTES ? 1 : 0;
             return Verdict.DELIVER;
         });
@@ -130,7 +129,7 @@ class RemoteCallTest extends RemoteTest {
     void aSlowLinkCarriesAReplyOnce() {
         PeerId only = start(1);
         execute("a");
-        hooks(only).reply = reply -> Bytes.wrap(new byte[LARGE_BYTES]);
+        hooks(only).reply = _ -> Bytes.wrap(new byte[LARGE_BYTES]);
         slowDownAnswers(only, LARGE_BYTES / 4);
         countLargeFrames();
 
@@ -143,10 +142,10 @@ class RemoteCallTest extends RemoteTest {
     void aLostReplyIsSentAgain() {
         PeerId only = start(1);
         execute("a");
-        hooks(only).reply = reply -> Bytes.wrap(new byte[LARGE_BYTES]);
+        hooks(only).reply = _ -> Bytes.wrap(new byte[LARGE_BYTES]);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, _, _, frame) ->
                         frame.length() > LARGE_BYTES && ++largeFrames < 3 ? Verdict.DROP : Verdict.DELIVER);
 
         assertThat(cluster.await(submit("b"), SOON).length()).isEqualTo(LARGE_BYTES);
@@ -159,7 +158,7 @@ class RemoteCallTest extends RemoteTest {
         propose(only, "x".repeat(800_000));
         slowDownAnswers(only, 32_000);
         long[] carried = {0};
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, _, frame) -> {
             carried[0] += to.equals(REMOTE) ? frame.length() : 0;
             return Verdict.DELIVER;
         });
@@ -178,13 +177,13 @@ class RemoteCallTest extends RemoteTest {
         ByteArrayOutputStream file = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
-                backup.get(0).cancel(true);
+                backup.getFirst().cancel(true);
                 super.write(bytes, offset, length);
             }
         };
-        var unused = remotely(client -> {
+        var _ = remotely(client -> {
             backup.add(client.admin().backup(file));
-            return backup.get(0);
+            return backup.getFirst();
         });
         run(2_000);
 

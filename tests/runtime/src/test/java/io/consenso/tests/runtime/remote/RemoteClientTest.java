@@ -58,7 +58,7 @@ class RemoteClientTest extends RemoteTest {
         execute("first");
         var answer = submit("once");
         runUntil(() -> log(leader).lastIndex() > cluster.status(leader).commitIndex());
-        simulation.network().filter((from, to, group, frame) -> group.equals(GROUP) ? Verdict.DELIVER : Verdict.DROP);
+        simulation.network().filter((_, _, group, _) -> group.equals(GROUP) ? Verdict.DELIVER : Verdict.DROP);
         run(3_000);
         simulation.network().unfilter();
 
@@ -115,7 +115,7 @@ class RemoteClientTest extends RemoteTest {
     @Test
     void anOrdinaryClientCannotAdminister() {
         prepare(3, 1);
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+        cluster.transport((_, inner) -> new ForwardingTransport(inner) {
                     @Override
                     public boolean mayAdminister(PeerId peer) {
                         return false;
@@ -136,7 +136,7 @@ class RemoteClientTest extends RemoteTest {
     @Test
     void anAdministratorChangesTheGroupOverAHostileNetwork() {
         PeerId leader = start(3);
-        PeerId next = others(leader).get(0);
+        PeerId next = others(leader).getFirst();
         execute("a");
         cluster.peers().forEach(peer -> simulation.network().fault(peer, REMOTE, link -> link.withLoss(0.3)));
         cluster.peers().forEach(peer -> simulation.network().fault(REMOTE, peer, link -> link.withDuplication(0.5)));
@@ -170,7 +170,7 @@ class RemoteClientTest extends RemoteTest {
         cluster.joining(List.of(second)).start();
         run(100);
         assertThat(cluster.halted().get(first)).hasMessageContaining("as the only voter");
-        cluster.voters(peer -> List.of(first)).crash(first);
+        cluster.voters(_ -> List.of(first)).crash(first);
         restart(first);
         assertThat(propose(first, "b")).isEqualTo(21);
 
@@ -225,7 +225,7 @@ class RemoteClientTest extends RemoteTest {
         options.pendingMax(1_000, 100_000);
         PeerId only = start(1);
         for (int i = 0; i < 100; i++) {
-            var unused = remotely(open -> open.query(Bytes.wrap(new byte[10_000]), ReadMode.atLeast(1_000)));
+            var _ = remotely(open -> open.query(Bytes.wrap(new byte[10_000]), ReadMode.atLeast(1_000)));
         }
         run(1_000);
 
@@ -237,7 +237,7 @@ class RemoteClientTest extends RemoteTest {
         options.pendingMax(64, 512);
         PeerId only = start(1);
         for (int i = 0; i < 100; i++) {
-            var unused = remotely(open -> open.query(Bytes.ofLong(1), ReadMode.atLeast(1_000)));
+            var _ = remotely(open -> open.query(Bytes.ofLong(1), ReadMode.atLeast(1_000)));
         }
         run(1_000);
 
@@ -249,7 +249,7 @@ class RemoteClientTest extends RemoteTest {
         options.pendingMax(64, 100_000);
         PeerId only = start(1);
         for (int i = 0; i < 100; i++) {
-            var unused = remotely(open -> open.query(Bytes.ofLong(1), ReadMode.atLeast(1_000)));
+            var _ = remotely(open -> open.query(Bytes.ofLong(1), ReadMode.atLeast(1_000)));
         }
         run(1_000);
 

@@ -35,10 +35,9 @@ class RemoteStatusTest extends RemoteTest {
         List<String> served = new ArrayList<>(List.of(GROUP));
         for (int i = 100; i < 205; i++) {
             served.add("g" + i);
-            cluster.furtherGroup("g" + i, engine(), peer -> new RegisterMachine())
-                    .options(options.build());
+            cluster.furtherGroup("g" + i, engine(), _ -> new RegisterMachine()).options(options.build());
         }
-        cluster.furtherGroup("hidden", engine(), peer -> new RegisterMachine()).options(ReplicaOptions.defaults());
+        cluster.furtherGroup("hidden", engine(), _ -> new RegisterMachine()).options(ReplicaOptions.defaults());
         PeerId self = cluster.start().awaitLeader(SOON);
 
         assertThat(replica(self).node().groups()).hasSize(served.size() + 1).containsKey("hidden");
@@ -62,7 +61,7 @@ class RemoteStatusTest extends RemoteTest {
         PeerId leader = start(3);
         propose(leader, "first");
         others(leader).forEach(peer -> node(peer).disk().stall(SOON));
-        var unused = send(leader, "second");
+        var _ = send(leader, "second");
         run(1_200);
 
         assertThat(administer(admin -> admin.details(leader, SOON)).advice())

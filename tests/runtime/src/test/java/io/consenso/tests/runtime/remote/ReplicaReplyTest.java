@@ -34,7 +34,7 @@ class ReplicaReplyTest extends RemoteTest {
     void largeRepliesAreDeliveredDuringTheirEntryAndImplyTheirState() {
         PeerId only = start(1);
         propose(only, "opens the session");
-        hooks(only).reply = reply -> LARGE;
+        hooks(only).reply = _ -> LARGE;
         Replica replica = replica(only);
         List<Integer> appliedAtCallback = new ArrayList<>();
         List<Long> indexAtCallback = new ArrayList<>();
@@ -42,7 +42,7 @@ class ReplicaReplyTest extends RemoteTest {
         node(only)
                 .run(() -> replica.batch(() -> {
                     for (int i = 0; i < COMMANDS; i++) {
-                        seen.add(replica.propose(Bytes.EMPTY).thenCompose(reply -> {
+                        seen.add(replica.propose(Bytes.EMPTY).thenCompose(_ -> {
                             appliedAtCallback.add(hooks(only).applies - 1);
                             indexAtCallback.add(replica.status().appliedIndex());
                             return replica.query(
@@ -74,7 +74,7 @@ class ReplicaReplyTest extends RemoteTest {
                     }
                 })
                 .start();
-        hooks(cluster.peer(1)).reply = reply -> LARGE;
+        hooks(cluster.peer(1)).reply = _ -> LARGE;
 
         assertThat(cluster.await(submitMany(), SOON)).hasSize(COMMANDS).containsOnly(LARGE);
         assertThat(appliedAtFrame.stream().distinct()).hasSize(COMMANDS / HELD_MAX);
@@ -83,14 +83,14 @@ class ReplicaReplyTest extends RemoteTest {
     @Test
     void repliesWithoutRoomAreSentLater() {
         prepare(1, 1);
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+        cluster.transport((_, inner) -> new ForwardingTransport(inner) {
                     @Override
                     public boolean hasRoom(PeerId to, long frameBytes) {
                         return hasRoom || frameBytes < 1_000;
                     }
                 })
                 .start();
-        hooks(cluster.peer(1)).reply = reply -> LARGE.slice(0, 2_000);
+        hooks(cluster.peer(1)).reply = _ -> LARGE.slice(0, 2_000);
         hasRoom = false;
         CompletableFuture<List<Bytes>> replies = submitMany();
         run(2_000);
@@ -107,10 +107,10 @@ class ReplicaReplyTest extends RemoteTest {
     private CompletableFuture<List<Bytes>> submitMany() {
         return remotely(client -> {
             List<CompletableFuture<Bytes>> all = IntStream.range(0, COMMANDS)
-                    .mapToObj(i -> client.propose(Bytes.EMPTY))
+                    .mapToObj(_ -> client.propose(Bytes.EMPTY))
                     .toList();
             return all.get(COMMANDS - 1)
-                    .thenApply(last -> all.stream().map(CompletableFuture::join).toList());
+                    .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
         });
     }
 
@@ -118,7 +118,7 @@ class ReplicaReplyTest extends RemoteTest {
     void anIdleGroupGivesItsStoredRepliesBack() {
         PeerId only = start(1);
         MemoryBudget budget = replica(only).node().budget();
-        hooks(only).reply = reply -> LARGE;
+        hooks(only).reply = _ -> LARGE;
         assertThat(cluster.await(send(only, "a"), SOON)).isEqualTo(LARGE);
         assertThat(budget.usedBytes(MemoryBudget.Use.STORED_REPLIES)).isGreaterThan(LARGE.length());
 
@@ -146,7 +146,7 @@ class ReplicaReplyTest extends RemoteTest {
     @Test
     void aCheckedExceptionAtANewVersionHaltsAReplicaWithData() {
         propose(start(1), "a");
-        hooks(cluster.peer(1)).version = version -> Undeclared.raise(new EOFException());
+        hooks(cluster.peer(1)).version = _ -> Undeclared.raise(new EOFException());
         cluster.options(options.version(2).build());
         cluster.crash(cluster.peer(1));
         restart(cluster.peer(1));

@@ -50,7 +50,7 @@ class SessionSendersTest extends RemoteTest {
     @EnumSource(Kind.class)
     void aLostCommandIsSentAgainAndIsNotOvertaken(Kind kind) {
         Sender sender = open(kind);
-        dropWhere(frame -> true, sender.peer());
+        dropWhere(_ -> true, sender.peer());
         CompletableFuture<Bytes> lost = sender.propose("lost");
         run(20);
         simulation.network().unfilter();
@@ -63,9 +63,7 @@ class SessionSendersTest extends RemoteTest {
     @EnumSource(Kind.class)
     void aCommandWithoutAnAnswerIsUnknownAndAppliedOnce(Kind kind) {
         Sender sender = open(kind);
-        simulation
-                .network()
-                .filter((from, to, group, frame) -> to.equals(sender.peer()) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((_, to, _, _) -> to.equals(sender.peer()) ? Verdict.DROP : Verdict.DELIVER);
         assertThat(failureOf(sender.propose("unanswered"))).isInstanceOf(ConsensusException.OutcomeUnknown.class);
         simulation.network().unfilter();
         cluster.await(sender.propose("last"), SOON);
@@ -85,7 +83,7 @@ class SessionSendersTest extends RemoteTest {
     /** Starts a group, and opens the session with a first command. */
     private Sender open(Kind kind) {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         Sender sender = kind == Kind.CLIENT
                 ? new Sender(REMOTE, leader, this::submit)
                 : new Sender(follower, leader, command -> send(follower, command));

@@ -44,7 +44,7 @@ class SlowQueryTest extends RemoteTest {
             var random = simulation.random("moments");
             var first = ask(2);
             run(random.nextInt(1 << random.nextInt(11)));
-            var unused = cluster.transferLeadership(leader, others(leader).get(0));
+            var _ = cluster.transferLeadership(leader, others(leader).getFirst());
             var second = ask(1);
             execute("finds the new leader");
             cluster.await(CompletableFuture.allOf(first, second), SOON);
@@ -100,7 +100,7 @@ class SlowQueryTest extends RemoteTest {
     @Test
     void aWaitingQueryLeavesAMemberThatReportsNoWithdrawal() {
         prepare(3, 1);
-        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+        cluster.transport((_, inner) -> new ForwardingTransport(inner) {
                     @Override
                     public void send(String group, PeerId to, Frame frame) {
                         super.send(group, to, to.equals(REMOTE) ? withEmptyReport(frame) : frame);
@@ -108,7 +108,7 @@ class SlowQueryTest extends RemoteTest {
                 })
                 .start();
         PeerId leader = watched(cluster.awaitLeader(SOON));
-        var unused = cluster.call(leader, replica -> replica.query(Bytes.ofLong(60), ReadMode.LOCAL));
+        var _ = cluster.call(leader, replica -> replica.query(Bytes.ofLong(60), ReadMode.LOCAL));
         cluster.await(ask(0), Duration.ofSeconds(7));
 
         assertThat(quickRuns).containsExactly(cluster.awaitLeader(SOON));
@@ -139,7 +139,7 @@ class SlowQueryTest extends RemoteTest {
     }
 
     private void silence(PeerId member) {
-        simulation.network().filter((from, to, group, frame) -> from.equals(member) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((from, _, _, _) -> from.equals(member) ? Verdict.DROP : Verdict.DELIVER);
     }
 
     private CompletableFuture<Bytes> ask(long seconds) {

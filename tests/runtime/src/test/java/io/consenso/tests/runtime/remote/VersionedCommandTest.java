@@ -44,9 +44,9 @@ class VersionedCommandTest extends RemoteTest {
     @Test
     void commandsKeepTheirOrderWhileTheClientAsksForTheVersion() {
         PeerId leader = startWith(1);
-        PeerId last = others(leader).get(0);
+        PeerId last = others(leader).getFirst();
         others(last).forEach(this::upgrade);
-        PeerId next = others(last).get(0);
+        PeerId next = others(last).getFirst();
         run(3_000);
         cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), next), SOON);
         execute("first");
@@ -67,7 +67,7 @@ class VersionedCommandTest extends RemoteTest {
         startWith(2);
         execute("first");
         run(500);
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, _, _) -> {
             replies += to.equals(REMOTE) ? 1 : 0;
             return Verdict.DELIVER;
         });
@@ -84,8 +84,7 @@ class VersionedCommandTest extends RemoteTest {
         run(500);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(REMOTE) && ++replies == 1 ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, _, _) -> to.equals(REMOTE) && ++replies == 1 ? Verdict.DROP : Verdict.DELIVER);
 
         assertRefused(submit("new", 2), "the group has version 1");
         assertThat(replies).isGreaterThan(1);
@@ -105,7 +104,7 @@ class VersionedCommandTest extends RemoteTest {
 
     @Test
     void aTypedCallerHasThePositionOfItsCommands() {
-        PeerId follower = others(startWith(1)).get(0);
+        PeerId follower = others(startWith(1)).getFirst();
         cluster.await(submit("a", 1), SOON);
         var position = cluster.await(
                 remotely(client ->

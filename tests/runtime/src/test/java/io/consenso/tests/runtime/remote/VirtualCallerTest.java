@@ -38,7 +38,7 @@ class VirtualCallerTest extends RemoteTest {
 
     private PeerId startOne() {
         prepare(1, 1);
-        cluster.host((node, host) -> virtualizing(host)).start();
+        cluster.host((_, host) -> virtualizing(host)).start();
         return cluster.awaitLeader(SOON);
     }
 
@@ -118,9 +118,7 @@ class VirtualCallerTest extends RemoteTest {
                     virtually(1, () -> replica.query(Bytes.EMPTY, ReadMode.LOCAL));
                     node(only)
                             .host()
-                            .await(
-                                    futures.get(futures.size() - 1),
-                                    Duration.ofMinutes(1).toNanos());
+                            .await(futures.getLast(), Duration.ofMinutes(1).toNanos());
                 });
             });
             assertThat(futures.get(i)).isCompleted();

@@ -42,12 +42,12 @@ class RepairProgressTest extends ReplicaTest {
     void aLeaderReplacesADamagedEntryThatItHasApplied(int beforeLast) {
         options.cacheBytes(1);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         write(leader, 3);
         cluster.crash(behind);
         write(leader, 10);
-        cluster.crash(others(leader, behind).get(0));
-        var unused = send(leader, "waits for a quorum");
+        cluster.crash(others(leader, behind).getFirst());
+        var _ = send(leader, "waits for a quorum");
         run(50);
         disk(leader).damageEntryRepairably(GROUP, cluster.status(leader).appliedIndex() - beforeLast);
 
@@ -66,7 +66,7 @@ class RepairProgressTest extends ReplicaTest {
         PeerId witness = cluster.peer(3);
         cluster.witnesses(witness).start();
         PeerId leader = cluster.awaitLeader(SOON);
-        PeerId member = others(leader, witness).get(0);
+        PeerId member = others(leader, witness).getFirst();
         write(leader, 5);
         run(1_000);
         checkpoint(witness);

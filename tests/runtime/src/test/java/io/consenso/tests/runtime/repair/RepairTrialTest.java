@@ -131,7 +131,7 @@ class RepairTrialTest extends ReplicaTest {
         for (long seed = 1; seed <= Seeds.share(SEEDS); seed++) {
             begin(seed);
             workUntilThePowerFails();
-            cluster.peers().stream().filter(peer -> random.nextInt(4) > 0).forEach(peer -> damage(peer, index -> true));
+            cluster.peers().stream().filter(_ -> random.nextInt(4) > 0).forEach(peer -> damage(peer, _ -> true));
 
             cluster.peers().forEach(this::restart);
             for (int crashes = 0; crashes < 3; crashes++) {

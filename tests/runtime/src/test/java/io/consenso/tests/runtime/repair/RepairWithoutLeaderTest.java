@@ -69,7 +69,7 @@ class RepairWithoutLeaderTest extends ReplicaTest {
         long last = last(leader) + entries;
         others(leader).forEach(other -> simulation.network().cut(other, leader));
         for (int i = 0; i < entries; i++) {
-            var unused = send(leader, "never committed");
+            var _ = send(leader, "never committed");
             run(20);
         }
         assertThat(last(leader)).isEqualTo(last);
@@ -190,7 +190,7 @@ class RepairWithoutLeaderTest extends ReplicaTest {
     @Test
     void aCommittedEntryThatIsDamagedInAllCopiesIsNotGivenUp() {
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         write(leader, 5);
         cluster.crash(behind);
         write(leader, 1);
@@ -205,7 +205,7 @@ class RepairWithoutLeaderTest extends ReplicaTest {
     @Test
     void aCommittedEntryWaitsForTheVoterThatHasItsOtherCopy() {
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         write(leader, 5);
         cluster.crash(behind);
         write(leader, 1);
@@ -263,13 +263,13 @@ class RepairWithoutLeaderTest extends ReplicaTest {
     @Test
     void aLateReportFromAnEarlierRepairIsIgnored() {
         PeerId damaged = start(2);
-        PeerId intact = others(damaged).get(0);
+        PeerId intact = others(damaged).getFirst();
         write(damaged, 5);
         appendAlone(damaged, 1);
         crashAll();
         damage(damaged, last(damaged), last(damaged));
         List<Bytes> answers = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             if (SNAPSHOT_CHUNK.isOf(frame)) {
                 answers.add(frame);
             }
@@ -302,7 +302,7 @@ class RepairWithoutLeaderTest extends ReplicaTest {
         PeerId damaged = others(leader).get(0);
         PeerId intact = others(leader).get(1);
         write(leader, 5);
-        var unused = cluster.changeMembership(leader, members -> members.without(leader));
+        var _ = cluster.changeMembership(leader, members -> members.without(leader));
         runUntil(() -> !cluster.status(intact).membership().contains(leader));
         simulation.network().cut(leader, intact);
         run(20);
@@ -331,7 +331,7 @@ class RepairWithoutLeaderTest extends ReplicaTest {
         PeerId intact = others(leader).get(0);
         PeerId removed = others(leader).get(1);
         write(leader, 5);
-        var unused = cluster.changeMembership(leader, members -> members.without(removed));
+        var _ = cluster.changeMembership(leader, members -> members.without(removed));
         runUntil(() -> !cluster.status(leader).membership().contains(removed)
                 && cluster.status(leader).membership().index()
                         <= cluster.status(leader).commitIndex());
@@ -354,13 +354,13 @@ class RepairWithoutLeaderTest extends ReplicaTest {
         for (int step = 0; step <= 4; step++) {
             prepare(3, 1);
             PeerId added = cluster.peer(3);
-            PeerId leader = cluster.voters(peer -> others(added))
+            PeerId leader = cluster.voters(_ -> others(added))
                     .joining(List.of(added))
                     .start()
                     .awaitLeader(SOON);
             write(leader, 5);
             long reached = cluster.status(leader).commitIndex() + step;
-            var unused = cluster.changeMembership(leader, members -> members.withVoter(added, ""));
+            var _ = cluster.changeMembership(leader, members -> members.withVoter(added, ""));
             simulation.runUntil(() -> cluster.status(leader).commitIndex() >= reached, Duration.ofSeconds(1));
             simulation.network().isolate(leader);
             var unanswered = send(leader, "never committed");

@@ -13,7 +13,6 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.ReplicaListener;
-import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -72,7 +71,7 @@ class ReplicaRepairTest extends ReplicaTest {
     private PeerId followerWithSnapshot() {
         options.trailingEntries(0);
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         write(leader, 10);
         checkpoint(follower);
         write(leader, 5);
@@ -95,7 +94,7 @@ class ReplicaRepairTest extends ReplicaTest {
         List<SnapshotMeta> taken = new ArrayList<>();
         options.sleepAfter(Duration.ofSeconds(2));
         prepare(3, 1);
-        cluster.witnesses(cluster.peer(3)).listener(peer -> new ReplicaListener() {
+        cluster.witnesses(cluster.peer(3)).listener(_ -> new ReplicaListener() {
             @Override
             public void onSnapshot(SnapshotMeta snapshot, boolean installed) {
                 taken.add(snapshot);
@@ -151,7 +150,7 @@ class ReplicaRepairTest extends ReplicaTest {
             awaitRepair(leader);
         }
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
-        restart(leader, disk -> {});
+        restart(leader, _ -> {});
         assertHeals(leader);
     }
 
@@ -159,19 +158,19 @@ class ReplicaRepairTest extends ReplicaTest {
     void aPeerThatNeedsADamagedEntryGetsASnapshot() {
         options.cacheBytes(1);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         write(leader, 3);
         cluster.crash(behind);
         write(leader, 10);
         others(behind).forEach(peer -> disk(peer).damageEntryRepairably(GROUP, last(behind) + 3));
-        cluster.crash(others(leader, behind).get(0));
+        cluster.crash(others(leader, behind).getFirst());
 
         restart(behind);
 
         runUntil(() -> texts(behind).size() == 13);
         assertThat(cluster.status(behind).snapshotIndex()).isPositive();
-        restart(others(leader, behind).get(0));
-        assertHeals(others(leader, behind).get(0));
+        restart(others(leader, behind).getFirst());
+        assertHeals(others(leader, behind).getFirst());
         assertHeals(leader);
     }
 
@@ -179,11 +178,11 @@ class ReplicaRepairTest extends ReplicaTest {
     void aRunningReplicaFetchesADamagedEntryThatItHasNotApplied() {
         options.cacheBytes(1);
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         write(leader, 10);
         run(1_000);
         isolate(follower);
-        restart(follower, disk -> {});
+        restart(follower, _ -> {});
         disk(follower).damageEntryRepairably(GROUP, last(follower));
         int incarnations = node(follower).incarnations();
         write(leader, 1);
@@ -218,11 +217,11 @@ class ReplicaRepairTest extends ReplicaTest {
     @Test
     void aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy() {
         PeerId damaged = followerWithSnapshot();
-        cluster.crash(others(damaged).get(0));
+        cluster.crash(others(damaged).getFirst());
         node(damaged).kill();
         run(100);
         List<Bytes> ofEngine = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, _, _, frame) -> {
             if (from.equals(damaged) && ENGINE.isOf(frame)) {
                 ofEngine.add(frame);
             }
@@ -307,7 +306,7 @@ class ReplicaRepairTest extends ReplicaTest {
         long first = last(leader) + 1;
         isolate(leader);
         for (int i = 0; i < 2; i++) {
-            var unused = send(leader, "never committed");
+            var _ = send(leader, "never committed");
             run(20);
         }
         assertThat(last(leader)).isEqualTo(first + 1);
@@ -338,7 +337,7 @@ class ReplicaRepairTest extends ReplicaTest {
         PeerId old = start(3);
         replaceElsewhere(old, appendAlone(old));
         run(5_000);
-        PeerId damaged = others(old).get(0);
+        PeerId damaged = others(old).getFirst();
         others(old).forEach(peer -> node(peer).kill());
         simulation.network().heal();
 
@@ -373,8 +372,7 @@ class ReplicaRepairTest extends ReplicaTest {
         // Only the snapshot may reach the old leader.
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(old) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, _, frame) -> to.equals(old) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
 
         restartWithDamagedEntry(old, first - 1);
         // The power fails when only the snapshot is durable.
@@ -395,7 +393,7 @@ class ReplicaRepairTest extends ReplicaTest {
     @Test
     void aSnapshotThatEndsAtTheDamagedEntryIsNotEnough() {
         PeerId leader = start(3);
-        PeerId damaged = others(leader).get(0);
+        PeerId damaged = others(leader).getFirst();
         write(leader, 5);
         long index = checkpoint(damaged).index();
         others(damaged).forEach(this::checkpoint);
@@ -412,7 +410,7 @@ class ReplicaRepairTest extends ReplicaTest {
     void aDamagedEntryThatIsNotCommittedWaitsUntilTheOthersHaveReplacedIt() {
         PeerId old = start(3);
         long last = appendAlone(old) + 1;
-        PeerId down = others(old).get(0);
+        PeerId down = others(old).getFirst();
         cluster.crash(down);
         node(old).kill();
         simulation.network().heal();
@@ -458,7 +456,7 @@ class ReplicaRepairTest extends ReplicaTest {
         checkpoint(cluster.peer(3));
         cluster.crash(cluster.peer(2));
         // A replica that cannot read its members may take the witness for a full member.
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, to, _, frame) -> {
             if (SNAPSHOT_REQUEST.isOf(frame) && to.equals(cluster.peer(2))) {
                 node(damaged).transport().send(GROUP, cluster.peer(3), Frame.of(frame));
             }
@@ -497,7 +495,7 @@ class ReplicaRepairTest extends ReplicaTest {
         options.trailingEntries(0);
         prepare(3, 1);
         PeerId founder = cluster.peer(1);
-        cluster.voters(peer -> List.of(founder)).joining(others(founder)).start();
+        cluster.voters(_ -> List.of(founder)).joining(others(founder)).start();
         write(founder, 3);
         cluster.await(
                 cluster.changeMembership(
@@ -519,9 +517,7 @@ class ReplicaRepairTest extends ReplicaTest {
         cluster.start();
         PeerId damaged = cluster.peer(1);
         write(cluster.awaitLeader(SOON), 5);
-        simulation
-                .network()
-                .filter((from, to, group, frame) -> SNAPSHOT_CHUNK.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((_, _, _, frame) -> SNAPSHOT_CHUNK.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
 
         restartWithDamagedEntry(damaged, 3);
 
@@ -574,7 +570,7 @@ class ReplicaRepairTest extends ReplicaTest {
     void theOnlyReplicaHaltsAtADamagedEntryThatItHasNotApplied() {
         PeerId only = start(1);
         write(only, 5);
-        restart(only, disk -> {});
+        restart(only, _ -> {});
         disk(only).damageEntryRepairably(GROUP, last(only));
         run(5_000);
 

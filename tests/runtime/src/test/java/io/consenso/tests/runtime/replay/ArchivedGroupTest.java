@@ -45,7 +45,7 @@ abstract class ArchivedGroupTest extends EngineTest {
 
     void start(Supplier<? extends ReplicatedState> machines) {
         cluster = SimulatedCluster.of(simulation, engine(), 3, machines)
-                .options(peer -> options.archive(archive.toString()).build())
+                .options(_ -> options.archive(archive.toString()).build())
                 .start();
         rest();
     }

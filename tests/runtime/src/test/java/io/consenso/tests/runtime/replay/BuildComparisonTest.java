@@ -81,7 +81,7 @@ class BuildComparisonTest extends ArchivedGroupTest {
         send("add a 1");
         long first = applied() + 1;
         for (int i = 0; i < 5; i++) {
-            var unused = cluster.propose(leader(), Bytes.ofUtf8("add a 1"));
+            var _ = cluster.propose(leader(), Bytes.ofUtf8("add a 1"));
             simulation.run(Duration.ofMillis(1));
         }
         rest();

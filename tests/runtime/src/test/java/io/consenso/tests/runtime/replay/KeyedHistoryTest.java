@@ -143,7 +143,7 @@ class KeyedHistoryTest extends ArchivedGroupTest {
             var steps = replay.steps().toList();
             assertThat(steps).map(step -> step.reply().orElse("rejected")).endsWith("rejected", "7", "rejected", "27");
             assertThat(steps.get(steps.size() - 3).encodedRows()).isEmpty();
-            assertThat(steps.get(steps.size() - 1).toString()).contains("d 20");
+            assertThat(steps.getLast().toString()).contains("d 20");
         }
         try (var replay = archived().start(SCHEMA, new Till())) {
             assertThat(replay.compareWithSeals().difference()).isEmpty();

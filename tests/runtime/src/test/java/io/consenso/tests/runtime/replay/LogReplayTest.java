@@ -46,7 +46,7 @@ class LogReplayTest extends ArchivedGroupTest {
             assertThat(steps.subList(0, 4))
                     .map(step -> step.reply().orElse("rejected"))
                     .isEqualTo(replies);
-            assertThat(replies.get(0)).startsWith(steps.get(0).time().toEpochMilli() + "/");
+            assertThat(replies.getFirst()).startsWith(steps.get(0).time().toEpochMilli() + "/");
             assertThat(steps.get(0).rows(ITEMS)).isEqualTo(Map.of("a", Optional.of("1")));
             assertThat(steps.get(1).rejection()).contains("too few");
             assertThat(steps.get(1).encodedRows()).isEmpty();
@@ -82,7 +82,7 @@ class LogReplayTest extends ArchivedGroupTest {
                             "versionRaised: 3 3",
                             "add a 4: 3 7",
                             "clear: 7 -");
-            assertThat(writes.get(0).step().index())
+            assertThat(writes.getFirst().step().index())
                     .isEqualTo(writes.get(2).step().index());
             assertThat(writes.get(3).step().toString()).endsWith(": versionRaised(2)");
             assertThat(writes.get(4)
@@ -106,7 +106,7 @@ class LogReplayTest extends ArchivedGroupTest {
         long first = applied();
         snapshot();
         Instant second =
-                Instant.ofEpochMilli(Long.parseLong(send("add a 1").get(0).split("/", -1)[0]));
+                Instant.ofEpochMilli(Long.parseLong(send("add a 1").getFirst().split("/", -1)[0]));
         send("add a 1");
         try (var replay = archived().from(first).start(SCHEMA, new Stock())) {
             assertThat(replay.index()).isEqualTo(first);
@@ -223,7 +223,7 @@ class LogReplayTest extends ArchivedGroupTest {
         try (replay) {
             var unread = replay.writesTo(ITEMS, "a");
             var moving = replay.changesOf(
-                    TableView.class, view -> view.get(ITEMS, "a").flatMap(any -> replay.step()));
+                    TableView.class, view -> view.get(ITEMS, "a").flatMap(_ -> replay.step()));
             assertThatThrownBy(moving::toList).hasMessageContaining("cannot move it");
             assertThatThrownBy(unread::toList).hasMessageContaining("one stream at a time");
             assertThat(replay.query("a")).isEqualTo("2");

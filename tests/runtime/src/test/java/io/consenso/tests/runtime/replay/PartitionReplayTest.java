@@ -22,7 +22,7 @@ class PartitionReplayTest extends EngineTest {
     void eachPartitionHasItsOwnHistory(@TempDir Path archive) throws IOException {
         try (var cluster = new PartitionedCluster(1, engine(), 2)) {
             cluster.options = cluster.options.archive(archive.toString());
-            cluster.settings = (number, builder) -> builder.stateMachine(partition -> new Stock());
+            cluster.settings = (_, builder) -> builder.stateMachine(_ -> new Stock());
             cluster.found(1, 2, 3);
             var replies = IntStream.range(0, 2)
                     .mapToObj(i -> cluster.node(1)

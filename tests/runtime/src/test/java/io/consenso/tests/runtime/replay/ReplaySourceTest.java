@@ -45,7 +45,7 @@ class ReplaySourceTest extends ArchivedGroupTest {
         send("add a 1");
         long good = applied();
         Instant bad =
-                Instant.ofEpochMilli(Long.parseLong(send("add a 10").get(0).split("/", -1)[0]));
+                Instant.ofEpochMilli(Long.parseLong(send("add a 10").getFirst().split("/", -1)[0]));
         String original =
                 cluster.replica(leader()).orElseThrow().identity().orElseThrow().toString();
         simulation.close();
@@ -54,7 +54,7 @@ class ReplaySourceTest extends ArchivedGroupTest {
         simulation.run(Duration.ofMinutes(10));
         try (var store = ArchiveStore.open(archive.toString())) {
             cluster =
-                    SimulatedCluster.of(simulation, engine(), 1, Notified::new).options(peer -> options.build());
+                    SimulatedCluster.of(simulation, engine(), 1, Notified::new).options(_ -> options.build());
             Restores.prepare(cluster, store, good);
             cluster.start();
             rest();
@@ -109,7 +109,7 @@ class ReplaySourceTest extends ArchivedGroupTest {
         start(Talkative::new);
         PeerId leader = leader();
         cluster.batch(leader, List.of(replica -> {
-            replica.consume("stuck", event -> {
+            replica.consume("stuck", _ -> {
                 throw new IOException("down");
             });
             return replica.propose(Bytes.ofUtf8("talk"));
@@ -148,7 +148,7 @@ class ReplaySourceTest extends ArchivedGroupTest {
                 return super.feature(type);
             }
             return Optional.of(type.cast(Proxy.newProxyInstance(
-                    type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                         if (!method.getName().equals("open")) {
                             return method.invoke(this, arguments);
                         }

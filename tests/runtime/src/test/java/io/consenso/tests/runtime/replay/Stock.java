@@ -16,7 +16,7 @@ class Stock extends RocksStateMachine<String, String, String, String> {
     static final Schema<String, String, String, String> SCHEMA =
             Schema.of(Codec.UTF8, Codec.UTF8).withQueries(Codec.UTF8).withEvents(Codec.UTF8);
     static final Table<String, String> ITEMS = Table.of("items", String.class, Codec.LONG)
-            .convertedIn(2, Codec.UTF8, (key, old) -> old.toString(), (key, text) -> Long.valueOf(text));
+            .convertedIn(2, Codec.UTF8, (_, old) -> old.toString(), (_, text) -> Long.valueOf(text));
 
     private final Table<String, String> items;
 

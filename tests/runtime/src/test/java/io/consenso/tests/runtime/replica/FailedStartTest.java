@@ -33,7 +33,7 @@ class FailedStartTest extends ReplicaTest {
         Set<String> subscribed = new HashSet<>();
         options.servesClients(true);
         prepare(1, 1);
-        cluster.transport((node, transport) -> new ForwardingTransport(transport) {
+        cluster.transport((_, transport) -> new ForwardingTransport(transport) {
             @Override
             public void subscribe(String group, Receiver receiver) {
                 if (group.equals(refused)) {
@@ -73,7 +73,7 @@ class FailedStartTest extends ReplicaTest {
                 super.subscribe(group, receiver);
             }
         };
-        Node node = Node.start(refusing, id -> process.storage(), process.host());
+        Node node = Node.start(refusing, _ -> process.storage(), process.host());
         Consumer<String> start = group -> {
             try {
                 node.replica(group)

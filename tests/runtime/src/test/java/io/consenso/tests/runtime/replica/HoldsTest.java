@@ -31,7 +31,7 @@ class HoldsTest extends ReplicaTest {
     }
 
     private void submit(PeerId peer) {
-        var unused = send(peer, "command");
+        var _ = send(peer, "command");
     }
 
     private void awaitHold(PeerId peer, String name) {
@@ -82,7 +82,7 @@ class HoldsTest extends ReplicaTest {
 
     @Test
     void aLateCommandAddsTheHoldsToTheProblem() {
-        PeerId follower = others(startWithSessions()).get(0);
+        PeerId follower = others(startWithSessions()).getFirst();
         deafen(follower);
         awaitHold(follower, "a leader");
         submit(follower);
@@ -94,11 +94,11 @@ class HoldsTest extends ReplicaTest {
     void slowDisksOfFollowersChangeNeitherReadinessNorAdvice() {
         PeerId leader = startWithSessions();
         others(leader).forEach(peer -> node(peer).disk().stall(STALL));
-        submit(others(leader).get(0));
+        submit(others(leader).getFirst());
         assertNoHoldsFor(Duration.ofMillis(900));
         run(300);
         assertThat(holds(leader)).containsExactly("the acknowledgement of a quorum");
-        assertThat(holds(others(leader).get(0))).containsExactly("a write to the disk");
+        assertThat(holds(others(leader).getFirst())).containsExactly("a write to the disk");
         assertThat(cluster.peers())
                 .allMatch(peer -> replica(peer).health().isReady()
                         && replica(peer).advice().isEmpty());
@@ -107,7 +107,7 @@ class HoldsTest extends ReplicaTest {
 
     @Test
     void aLostCommandWaitsForTheLeader() {
-        PeerId follower = others(startWithSessions()).get(0);
+        PeerId follower = others(startWithSessions()).getFirst();
         dropWhere(ClusterTest::isForward, follower);
         submit(follower);
         awaitHold(follower, "an answer of the leader");
@@ -119,7 +119,7 @@ class HoldsTest extends ReplicaTest {
         PeerId leader = startWithSessions();
         delayMessages(50, 0);
         for (int i = 0; i < 1_000; i++) {
-            var unused = send(leader, "x".repeat(1_000));
+            var _ = send(leader, "x".repeat(1_000));
         }
         awaitHold(leader, "earlier commands");
         awaitNoHolds();
@@ -161,7 +161,7 @@ class HoldsTest extends ReplicaTest {
         propose(leader, "first");
         run(500);
         node(leader).disk().stall(STALL);
-        var unused = send(leader, "x".repeat(500_000));
+        var _ = send(leader, "x".repeat(500_000));
         run(10);
         submit(leader);
         awaitHold(leader, "room in the memory budget");
@@ -171,7 +171,7 @@ class HoldsTest extends ReplicaTest {
     @Test
     void aCallbackThatBlocksIsNamed() {
         PeerId leader = startWithSessions();
-        var unused = send(leader, "command").thenRun(() -> node(leader).takes(STALL));
+        var _ = send(leader, "command").thenRun(() -> node(leader).takes(STALL));
         awaitHold(leader, "the state machine or a callback");
         awaitNoHolds();
     }
@@ -181,7 +181,7 @@ class HoldsTest extends ReplicaTest {
         PeerId leader = startWithSessions();
         node(leader).workTakes(Work.APPLY, Duration.ofMillis(200));
         for (int i = 0; i < 40; i++) {
-            submit(others(leader).get(0));
+            submit(others(leader).getFirst());
             run(50);
         }
         assertThat(holds(leader)).containsExactly("the state machine or a callback");
@@ -192,7 +192,7 @@ class HoldsTest extends ReplicaTest {
     void aReplyWaitsForTheSealOfASlowLeader() {
         options.replyAfterSeal(true);
         PeerId leader = startWithSessions();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         node(leader).workTakes(Work.APPLY, STALL);
         submit(follower);
         run(1_500);
@@ -204,7 +204,7 @@ class HoldsTest extends ReplicaTest {
     void aFetchIsNamed() {
         options.trailingEntries(0);
         PeerId leader = startWithSessions();
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         proposeMany(leader, 5, "missed");
         others(behind).forEach(this::checkpoint);
@@ -216,7 +216,7 @@ class HoldsTest extends ReplicaTest {
 
     @Test
     void aRepairIsNamed() {
-        PeerId damaged = others(startWithSessions()).get(0);
+        PeerId damaged = others(startWithSessions()).getFirst();
         long index = cluster.status(damaged).appliedIndex() - 1;
         node(damaged).kill();
         node(damaged).disk().damageEntryRepairably(GROUP, index);

@@ -33,7 +33,7 @@ class ObstacleTest extends ReplicaTest {
 
     private void prepareLimited() {
         prepare(3, 1);
-        cluster.transport((node, transport) -> new ForwardingTransport(transport) {
+        cluster.transport((_, transport) -> new ForwardingTransport(transport) {
             @Override
             public int frameBytesMaxTo(PeerId to) {
                 return frameLimits.getOrDefault(to, frameBytesMax());
@@ -77,7 +77,7 @@ class ObstacleTest extends ReplicaTest {
     void aSnapshotReplacesAnEntryThatIsTooLongForAPeer() {
         options.snapshotChunkBytes(16 << 10);
         PeerId leader = startLimited();
-        PeerId small = others(leader).get(0);
+        PeerId small = others(leader).getFirst();
         frameLimits.put(small, LOW_BYTES);
 
         try (Warnings warnings = new Warnings()) {
@@ -96,7 +96,7 @@ class ObstacleTest extends ReplicaTest {
         MemoryArchiveStore archive = new MemoryArchiveStore();
         options.snapshotChunkBytes(16 << 10).archive(archive);
         PeerId leader = startLimited();
-        PeerId small = others(leader).get(0);
+        PeerId small = others(leader).getFirst();
         frameLimits.put(small, LOW_BYTES);
         archive.setFailing(true);
         long before = log(leader).lastIndex();
@@ -116,7 +116,7 @@ class ObstacleTest extends ReplicaTest {
         PeerId witness = cluster.peers().get(2);
         cluster.witnesses(witness);
         PeerId leader = startPrepared();
-        PeerId small = others(leader, witness).get(0);
+        PeerId small = others(leader, witness).getFirst();
         frameLimits.put(small, LOW_BYTES);
 
         propose(leader, LONG);
@@ -131,7 +131,7 @@ class ObstacleTest extends ReplicaTest {
     void aLongEntryThatOneFollowerHasSurvivesItsLeader() {
         options.snapshotChunkBytes(16 << 10);
         PeerId leader = startLimited();
-        PeerId small = others(leader).get(0);
+        PeerId small = others(leader).getFirst();
         frameLimits.put(small, LOW_BYTES);
         propose(leader, LONG);
         cluster.crash(leader);
@@ -149,11 +149,11 @@ class ObstacleTest extends ReplicaTest {
         options.snapshotChunkBytes(16 << 10);
         PeerId leader = startLimited();
         others(leader).forEach(small -> frameLimits.put(small, LOW_BYTES));
-        var unused = send(leader, LONG);
+        var _ = send(leader, LONG);
 
         run(20_000);
 
-        propose(others(leader).get(0), "last");
+        propose(others(leader).getFirst(), "last");
         assertAllAgree();
         runUntil(() -> cluster.peers().stream().allMatch(peer -> problem(peer).isEmpty()));
     }
@@ -161,7 +161,7 @@ class ObstacleTest extends ReplicaTest {
     @Test
     void aMemberThatNoEntryReachesIsNotReadyAndSaysWhy() {
         PeerId leader = startLimited();
-        PeerId small = others(leader).get(0);
+        PeerId small = others(leader).getFirst();
         hooks(leader).snapshot = () -> {
             throw new IllegalStateException("no snapshot");
         };
@@ -184,10 +184,10 @@ class ObstacleTest extends ReplicaTest {
     @Test
     void aRefusedConnectionExplainsTheMissingLeaderUntilItWorks() {
         PeerId leader = startLimited();
-        PeerId refused = others(leader).get(0);
+        PeerId refused = others(leader).getFirst();
         deafen(refused);
         runUntil(() -> problem(refused).equals("no leader is known"));
-        Transport.Receiver receiver = receivers.getOrDefault(refused, (PeerId from, Bytes frame) -> {});
+        Transport.Receiver receiver = receivers.getOrDefault(refused, (PeerId _, Bytes _) -> {});
 
         node(refused).run(() -> {
             receiver.onRefusal(leader, "too many handshakes", false);
@@ -228,7 +228,7 @@ class ObstacleTest extends ReplicaTest {
 
     /** Returns a follower that needs a snapshot when it starts again. */
     private PeerId leaveBehind(PeerId leader) {
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         proposeMany(leader, 5, "missed");
         others(behind).forEach(this::checkpoint);
@@ -238,7 +238,7 @@ class ObstacleTest extends ReplicaTest {
 
     private SnapshotStore filling(SnapshotStore store) {
         return (SnapshotStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (_, method, arguments) -> {
                     if (isDiskFull && method.getReturnType() == SnapshotStore.Writing.class) {
                         throw new IOException("No space left on device");
                     }
@@ -254,7 +254,7 @@ class ObstacleTest extends ReplicaTest {
     void aSnapshotThatNeverFitsIsNamedAndLoggedOnceAMinute() {
         options.trailingEntries(0);
         prepare(3, 1);
-        cluster.storage((node, storage) -> new ForwardingStorage(storage) {
+        cluster.storage((_, storage) -> new ForwardingStorage(storage) {
             @Override
             public SnapshotStore snapshots(String group) {
                 return filling(super.snapshots(group));
@@ -299,21 +299,21 @@ class ObstacleTest extends ReplicaTest {
         cluster.crash(peers.get(2));
 
         run(60_000);
-        assertThat(problem(peers.get(0))).contains("not a member of the group; ", "no reply yet from [n3]");
+        assertThat(problem(peers.getFirst())).contains("not a member of the group; ", "no reply yet from [n3]");
 
         restart(peers.get(2));
-        runUntil(() -> problem(peers.get(0)).isEmpty());
+        runUntil(() -> problem(peers.getFirst()).isEmpty());
     }
 
     @Test
     void aFounderWithOtherVotersSaysSo() {
         prepare(3, 1);
         List<PeerId> peers = cluster.peers();
-        cluster.voters(peer -> peer.equals(peers.get(0)) ? peers.subList(0, 2) : peers);
+        cluster.voters(peer -> peer.equals(peers.getFirst()) ? peers.subList(0, 2) : peers);
         cluster.start();
 
         run(60_000);
 
-        assertThat(problem(peers.get(0))).contains("all members must have the same");
+        assertThat(problem(peers.getFirst())).contains("all members must have the same");
     }
 }

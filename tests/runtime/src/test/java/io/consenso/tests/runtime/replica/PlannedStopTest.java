@@ -51,7 +51,7 @@ class PlannedStopTest extends ReplicaTest {
     @Test
     void aPeerThatIsBehindCatchesUpFromTheLog() {
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         proposeMany(leader, 20, "a");
         run(100);
@@ -100,7 +100,7 @@ class PlannedStopTest extends ReplicaTest {
     void aHaltedReplicaTakesNone() {
         PeerId only = start(1);
         propose(only, "a");
-        hooks(only).apply = command -> {
+        hooks(only).apply = _ -> {
             throw new AssertionError("the state is corrupt");
         };
         failureOf(send(only, "b"));
@@ -181,7 +181,7 @@ class PlannedStopTest extends ReplicaTest {
     @Test
     void allGroupsOfANodeShareTheTime() {
         prepare(1, 1);
-        PeerId only = cluster.peers().get(0);
+        PeerId only = cluster.peers().getFirst();
         List<SimulatedCluster<HookedMachine>> groups = new ArrayList<>(List.of(cluster));
         for (int i = 0; i < 19; i++) {
             groups.add(cluster.furtherGroup("g" + i, engine(), this::machine));

@@ -38,7 +38,7 @@ class ReadinessTest extends ReplicaTest {
     @Test
     void aRestartedMemberIsReadyOnlyWithAllThatWasCommittedBefore() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         awaitAllReady();
         cluster.crash(follower);
         proposeEach(leader, 30);
@@ -56,7 +56,7 @@ class ReadinessTest extends ReplicaTest {
         prepare(4, 1);
         PeerId added = cluster.peer(4);
         List<PeerId> founders = others(added);
-        cluster.voters(peer -> founders).joining(List.of(added)).start();
+        cluster.voters(_ -> founders).joining(List.of(added)).start();
         runUntil(() -> cluster.leader().isPresent());
         PeerId leader = cluster.leader().orElseThrow();
         proposeEach(leader, 10);
@@ -64,7 +64,7 @@ class ReadinessTest extends ReplicaTest {
         proposeEach(leader, 20);
         node(added).workTakes(Work.APPLY, Duration.ofMillis(20));
 
-        var unused = cluster.changeMembership(leader, members -> members.withVoter(added, ""));
+        var _ = cluster.changeMembership(leader, members -> members.withVoter(added, ""));
         runUntil(() -> isReady(added));
 
         assertThat(texts(added)).hasSize(30);
@@ -74,7 +74,7 @@ class ReadinessTest extends ReplicaTest {
     void aMemberThatFetchesASnapshotCatchesUpAgain() {
         options.trailingEntries(0);
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         awaitAllReady();
         simulation.network().isolate(follower);
         proposeEach(leader, 10);
@@ -128,7 +128,7 @@ class ReadinessTest extends ReplicaTest {
     @Test
     void aMemberThatLagsUnderLoadStaysReady() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         awaitAllReady();
         node(follower).workTakes(Work.APPLY, Duration.ofMillis(20));
 

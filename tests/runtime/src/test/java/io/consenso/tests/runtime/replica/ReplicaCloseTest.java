@@ -25,7 +25,7 @@ class ReplicaCloseTest extends ReplicaTest {
         for (long seed = 1; seed <= Seeds.share(20); seed++) {
             PeerId leader = start(3, seed);
             propose(leader, "a");
-            for (PeerId peer : List.of(others(leader).get(0), leader)) {
+            for (PeerId peer : List.of(others(leader).getFirst(), leader)) {
                 hooks(peer).writing = () -> simulation.run(java.time.Duration.ofMillis(300));
                 List<CompletableFuture<?>> pending = new ArrayList<>();
                 for (int i = 0; i < 30; i++) {
@@ -54,7 +54,7 @@ class ReplicaCloseTest extends ReplicaTest {
     void unsentCommandsFailAsHaltedAndSentOnesAsUnknown() {
         prepare(3, 1);
         cluster.start();
-        PeerId peer = cluster.peers().get(0);
+        PeerId peer = cluster.peers().getFirst();
         CompletableFuture<Bytes> unsent = send(peer, "no leader yet");
         run(1);
         close(peer);
@@ -109,8 +109,8 @@ class ReplicaCloseTest extends ReplicaTest {
             propose(leader, "a");
             simulation.network().isolate(leader);
             CompletableFuture<Bytes> first = send(leader, "times out");
-            CompletableFuture<Void> closed = first.handle((reply, thrown) -> null)
-                    .thenRun(() -> replica(leader).close());
+            CompletableFuture<Void> closed =
+                    first.handle((_, _) -> null).thenRun(() -> replica(leader).close());
             CompletableFuture<Bytes> second = send(leader, "with it");
             CompletableFuture<Bytes> read = ask(leader);
             cluster.await(closed, SOON);
@@ -132,7 +132,7 @@ class ReplicaCloseTest extends ReplicaTest {
         });
         cluster.start();
         PeerId leader = cluster.awaitLeader(SOON);
-        hooks(leader).apply = command -> {
+        hooks(leader).apply = _ -> {
             throw new AssertionError("boom");
         };
         CompletableFuture<Bytes> answer = send(leader, "poison");
@@ -146,7 +146,7 @@ class ReplicaCloseTest extends ReplicaTest {
     void aReplicaClosedInTheMiddleOfASlowCommandEndsWithThatCommand() {
         PeerId leader = start(1);
         propose(leader, "a");
-        hooks(leader).apply = command -> simulation.run(java.time.Duration.ofSeconds(1));
+        hooks(leader).apply = _ -> simulation.run(java.time.Duration.ofSeconds(1));
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             answers.add(send(leader, "slow " + i));
@@ -163,7 +163,7 @@ class ReplicaCloseTest extends ReplicaTest {
     void aFetchedSnapshotIsNotRestoredAfterACallbackHasClosedTheReplica() {
         options.trailingEntries(0);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         simulation.network().isolate(behind);
         proposeMany(leader, 10, "a");
         checkpoint(leader);
@@ -184,7 +184,7 @@ class ReplicaCloseTest extends ReplicaTest {
         PeerId leader = start(3);
         proposeMany(leader, 10, "a");
         close(leader);
-        PeerId other = others(leader).get(0);
+        PeerId other = others(leader).getFirst();
         assertThat(propose(other, "b")).isEqualTo(11);
         HookedMachine again = new HookedMachine(hooks(leader));
         Replica[] reopened = new Replica[1];
@@ -192,7 +192,7 @@ class ReplicaCloseTest extends ReplicaTest {
             try {
                 reopened[0] = Node.start(
                                 node(leader).transport(),
-                                self -> node(leader).storage(),
+                                _ -> node(leader).storage(),
                                 node(leader).host())
                         .replica("default")
                         .engine(engine())
@@ -210,7 +210,7 @@ class ReplicaCloseTest extends ReplicaTest {
     private void closeWithin(long seed, java.util.function.Function<PeerId, CompletableFuture<?>> call) {
         PeerId leader = start(3, seed);
         propose(leader, "a");
-        PeerId peer = seed % 2 == 0 ? leader : others(leader).get(0);
+        PeerId peer = seed % 2 == 0 ? leader : others(leader).getFirst();
         List<CompletableFuture<?>> others = new ArrayList<>();
         CompletableFuture<?> answer = call.apply(peer);
         CompletableFuture<Void> closed = answer.thenRun(() -> replica(peer).close());
@@ -237,7 +237,7 @@ class ReplicaCloseTest extends ReplicaTest {
         int calls = hook.applies + hook.queries + hook.snapshots + hook.restores;
         assertThat(hook.releases).isEqualTo(hook.snapshots);
         int[] sent = new int[1];
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, _, _, _) -> {
             if (from.equals(peer)) {
                 sent[0]++;
             }

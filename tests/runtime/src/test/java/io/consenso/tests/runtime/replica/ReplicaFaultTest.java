@@ -71,7 +71,7 @@ class ReplicaFaultTest extends ReplicaTest {
     void aRejectionIsKnownFromASnapshotToo() {
         options.trailingEntries(0);
         PeerId leader = start(3);
-        PeerId proposer = others(leader).get(0);
+        PeerId proposer = others(leader).getFirst();
         propose(proposer, "first");
         cluster.peers()
                 .forEach(peer -> hooks(peer).apply = command -> {
@@ -96,9 +96,9 @@ class ReplicaFaultTest extends ReplicaTest {
     void r29_onlyAReplicaWhoseStateMachineThrowsAnErrorHaltsAndItsRequestsFail() {
         for (boolean onLeader : new boolean[] {true, false}) {
             PeerId leader = start(3);
-            PeerId broken = onLeader ? leader : others(leader).get(0);
+            PeerId broken = onLeader ? leader : others(leader).getFirst();
             proposeMany(broken, 5, "a");
-            hooks(broken).apply = command -> {
+            hooks(broken).apply = _ -> {
                 throw new AssertionError("a bug in the application");
             };
             List<CompletableFuture<?>> pending = new ArrayList<>();
@@ -110,12 +110,12 @@ class ReplicaFaultTest extends ReplicaTest {
             run(50);
             assertThat(cluster.halted()).containsOnlyKeys(broken);
             assertThat(pending).allMatch(CompletableFuture::isDone);
-            assertThat(failureOf(pending.get(0))).isInstanceOf(ConsensusException.OutcomeUnknown.class);
+            assertThat(failureOf(pending.getFirst())).isInstanceOf(ConsensusException.OutcomeUnknown.class);
             assertThat(failureOf(pending.get(2)))
                     .isInstanceOf(ConsensusException.class)
                     .hasMessageContaining("a bug in the application");
             assertHalted(broken, "a bug in the application");
-            PeerId other = others(broken).get(0);
+            PeerId other = others(broken).getFirst();
             long position = propose(other, "goes on");
             assertThat(position).isBetween(6L, 8L);
             assertThat(texts(broken)).hasSize(5);
@@ -132,8 +132,8 @@ class ReplicaFaultTest extends ReplicaTest {
             PeerId leader = cluster.awaitLeader(SOON);
             for (int i = 0; i < 50; i++) {
                 cluster.peers().forEach(peer -> {
-                    var unused = send(peer, "c");
-                    var unusedToo = ask(peer);
+                    var _ = send(peer, "c");
+                    var _ = ask(peer);
                 });
                 if (i == 20) {
                     engines.forEach(engine -> engine.breakSoon(leader));
@@ -153,7 +153,7 @@ class ReplicaFaultTest extends ReplicaTest {
     void s50_aFailedWriteOfTheLogHaltsTheReplicaAndIsNotTriedAgain() {
         for (boolean onLeader : new boolean[] {true, false}) {
             PeerId leader = start(3);
-            PeerId broken = onLeader ? leader : others(leader).get(0);
+            PeerId broken = onLeader ? leader : others(leader).getFirst();
             proposeMany(broken, 10, "a");
             node(broken).disk().failNextWrite(new IOException("EIO"));
             CompletableFuture<Bytes> answer = send(broken, "b");
@@ -164,7 +164,7 @@ class ReplicaFaultTest extends ReplicaTest {
             if (answer.isCompletedExceptionally()) {
                 assertThat(failureOf(answer)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
             }
-            PeerId other = others(broken).get(0);
+            PeerId other = others(broken).getFirst();
             propose(other, "goes on");
             node(broken).crash();
             restart(broken);
@@ -178,14 +178,14 @@ class ReplicaFaultTest extends ReplicaTest {
     void s51_aFullDiskHaltsTheReplicaAndARestartWithRoomBringsItBack() {
         for (boolean onLeader : new boolean[] {true, false}) {
             PeerId leader = start(3);
-            PeerId full = onLeader ? leader : others(leader).get(0);
+            PeerId full = onLeader ? leader : others(leader).getFirst();
             proposeMany(full, 10, "a");
             node(full).disk().full(true);
-            var unused = send(full, "b");
+            var _ = send(full, "b");
             runUntil(() -> cluster.halted().containsKey(full));
             run(10);
             assertHalted(full, "no space left");
-            propose(others(full).get(0), "goes on");
+            propose(others(full).getFirst(), "goes on");
             node(full).disk().full(false);
             node(full).kill();
             restart(full);
@@ -201,7 +201,7 @@ class ReplicaFaultTest extends ReplicaTest {
             List<String> acknowledged = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
                 String text = "c" + i;
-                var unused = send(cluster.peers().get(i % 3), text).thenAccept(reply -> acknowledged.add(text));
+                var _ = send(cluster.peers().get(i % 3), text).thenAccept(_ -> acknowledged.add(text));
                 simulation.run(Duration.ofNanos(200_000));
             }
             cluster.peers().forEach(cluster::crash);
@@ -221,8 +221,8 @@ class ReplicaFaultTest extends ReplicaTest {
     void s41_aReplicaThatRestartsWithAnEmptyDiskWaitsAndItsVotesDoNotCount() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
-            PeerId wiped = others(leader).get(0);
-            PeerId other = others(leader, wiped).get(0);
+            PeerId wiped = others(leader).getFirst();
+            PeerId other = others(leader, wiped).getFirst();
             proposeMany(leader, 5, "a");
             cluster.awaitConverged(SOON);
             cluster.crash(other);
@@ -248,7 +248,7 @@ class ReplicaFaultTest extends ReplicaTest {
     void s41_aLeaderDoesNotUseItsKnowledgeOfALostDiskForTheNewOne() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
-            PeerId wiped = others(leader).get(0);
+            PeerId wiped = others(leader).getFirst();
             proposeMany(leader, 5, "a");
             cluster.awaitConverged(SOON);
             cluster.crash(wiped);
@@ -266,7 +266,7 @@ class ReplicaFaultTest extends ReplicaTest {
     void s49_aReplicaWithADamagedVoteRecordDoesNotStartAndTheOthersContinue() {
         for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(3, seed);
-            PeerId damaged = others(leader).get(0);
+            PeerId damaged = others(leader).getFirst();
             propose(leader, "a");
             cluster.awaitConverged(SOON);
             cluster.crash(damaged);
@@ -289,7 +289,7 @@ class ReplicaFaultTest extends ReplicaTest {
             PeerId leader = start(5, 1 + order);
             FaultSchedule.parse("0s swizzle n1+n2+n3+n4+n5 4s =" + order).applyTo(cluster);
             for (int i = 0; i < 40; i++) {
-                var unused = send(leader, "a" + i);
+                var _ = send(leader, "a" + i);
                 run(100);
             }
             propose(leader, "last");
@@ -318,15 +318,13 @@ class ReplicaFaultTest extends ReplicaTest {
     void lostAnswersToHellosAreRequestedWithoutABurst() {
         prepare(3, 1);
         simulation.network().options(LinkOptions.reliable().withInOrder(false).withDuplication(0.5));
-        simulation
-                .network()
-                .filter((from, to, group, frame) -> HELLO_CONFIRMED.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((_, _, _, frame) -> HELLO_CONFIRMED.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         cluster.start();
         run(5_000);
         assertThat(simulation.network().sent()).isLessThan(1_000);
         simulation.network().unfilter();
         cluster.awaitLeader(SOON);
-        propose(cluster.peers().get(0), "a");
+        propose(cluster.peers().getFirst(), "a");
         assertAllAgree();
     }
 
@@ -338,7 +336,7 @@ class ReplicaFaultTest extends ReplicaTest {
         LinkOptions slow = LinkOptions.reliable().withInOrder(false).withDelay(Duration.ofSeconds(2), Duration.ZERO);
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
-            PeerId replaced = others(leader).get(0);
+            PeerId replaced = others(leader).getFirst();
             simulation.network().options(LinkOptions.reliable().withInOrder(false));
             proposeMany(leader, 5, "a");
             cluster.awaitConverged(SOON);
@@ -365,7 +363,7 @@ class ReplicaFaultTest extends ReplicaTest {
             options.trailingEntries(trailing);
             for (long seed = 1; seed <= Seeds.share(10); seed++) {
                 PeerId leader = start(3, seed);
-                PeerId replaced = others(leader).get(0);
+                PeerId replaced = others(leader).getFirst();
                 proposeMany(leader, 10, "a");
                 cluster.awaitConverged(SOON);
                 others(replaced).forEach(this::checkpoint);
@@ -382,7 +380,7 @@ class ReplicaFaultTest extends ReplicaTest {
                 }
                 propose(replaced, "again");
                 assertAllAgree();
-                cluster.crash(others(leader, replaced).get(0));
+                cluster.crash(others(leader, replaced).getFirst());
                 propose(replaced, "it counts");
             }
         }
@@ -391,8 +389,8 @@ class ReplicaFaultTest extends ReplicaTest {
     @Test
     void s68_framesThatMakeNoSenseAreCountedAndHarmless() {
         PeerId leader = start(3);
-        PeerId from = others(leader).get(0);
-        PeerId to = others(leader, from).get(0);
+        PeerId from = others(leader).getFirst();
+        PeerId to = others(leader, from).getFirst();
         propose(leader, "a");
         long storage = node(from).storage().storageId();
         List<byte[]> contents = List.of(
@@ -426,7 +424,7 @@ class ReplicaFaultTest extends ReplicaTest {
     @Test
     void s68_aForwardedBlockThatCannotBeReadNeverReachesTheLog() {
         PeerId leader = start(3);
-        PeerId from = others(leader).get(0);
+        PeerId from = others(leader).getFirst();
         propose(from, "a");
         long storage = node(from).storage().storageId();
         // The block has session 1, first sequence 2, and a command whose length exceeds the frame.
@@ -449,7 +447,7 @@ class ReplicaFaultTest extends ReplicaTest {
     @Test
     void aListenerThatThrowsHasNoEffectOnOthers() {
         prepare(3, 1);
-        cluster.listener(peer -> new ReplicaListener() {
+        cluster.listener(_ -> new ReplicaListener() {
             @Override
             public void onRole(Role role, long epoch) {
                 throw new IllegalStateException("role");
@@ -503,8 +501,8 @@ class ReplicaFaultTest extends ReplicaTest {
         });
         cluster.start();
         PeerId leader = cluster.awaitLeader(SOON);
-        PeerId behind = others(leader).get(0);
-        PeerId broken = others(leader, behind).get(0);
+        PeerId behind = others(leader).getFirst();
+        PeerId broken = others(leader, behind).getFirst();
         propose(leader, "a");
         cluster.awaitConverged(SOON);
         assertThat(heard).contains(leader + " is LEADER");
@@ -518,7 +516,7 @@ class ReplicaFaultTest extends ReplicaTest {
         cluster.awaitConverged(SOON);
         run(10);
         assertThat(heard).contains(behind + " installed " + meta.index());
-        hooks(broken).apply = command -> {
+        hooks(broken).apply = _ -> {
             throw new AssertionError("boom");
         };
         propose(leader, "c");
@@ -534,7 +532,7 @@ class ReplicaFaultTest extends ReplicaTest {
     void aHaltedReplicaSendsNothing() {
         options.trailingEntries(0).snapshotChunkBytes(100);
         PeerId leader = start(3);
-        PeerId halted = others(leader).get(0);
+        PeerId halted = others(leader).getFirst();
         propose(leader, "a");
         cluster.awaitConverged(SOON);
         simulation.network().isolate(halted);
@@ -542,7 +540,7 @@ class ReplicaFaultTest extends ReplicaTest {
         checkpoint(leader);
         simulation.network().heal();
         List<Bytes> requests = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, to, _, frame) -> {
             if (from.equals(halted)) {
                 requests.add(frame);
             }
@@ -563,7 +561,7 @@ class ReplicaFaultTest extends ReplicaTest {
     void aRottenEntryIsNamedAndStopsTheReplicaInsteadOfBeingSkipped() {
         options.cacheBytes(1);
         PeerId leader = start(3);
-        PeerId rotten = others(leader).get(0);
+        PeerId rotten = others(leader).getFirst();
         proposeMany(leader, 10, "a");
         cluster.awaitConverged(SOON);
         cluster.crash(rotten);
@@ -578,8 +576,8 @@ class ReplicaFaultTest extends ReplicaTest {
     @Test
     void aReplicaStopsThoughThereIsNoMemoryToReportItsFault() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
-        hooks(follower).apply = command -> {
+        PeerId follower = others(leader).getFirst();
+        hooks(follower).apply = _ -> {
             throw new Error() {
                 private static final long serialVersionUID = 1;
 
@@ -607,7 +605,7 @@ class ReplicaFaultTest extends ReplicaTest {
         assertThat(status.leader()).isEmpty();
         assertThat(status.pending()).isZero();
         List<Throwable> late = assertRefusesCalls(peer);
-        assertThat(late.get(0))
+        assertThat(late.getFirst())
                 .hasMessageContaining(why)
                 .hasCause(status.fault().orElseThrow());
         assertThat(late.get(2)).hasMessageContaining(why);

@@ -43,7 +43,7 @@ class ReplicaGroupTest extends ReplicaTest {
             List<String> acknowledged = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
                 String text = "c" + i;
-                var unused = send(only, text).thenAccept(reply -> acknowledged.add(text));
+                var _ = send(only, text).thenAccept(_ -> acknowledged.add(text));
                 simulation.run(Duration.ofNanos(150_000));
             }
             cluster.crash(only);
@@ -88,7 +88,7 @@ class ReplicaGroupTest extends ReplicaTest {
         PeerId leader = start(4);
         propose(leader, "before");
         cluster.awaitConverged(SOON);
-        List<PeerId> side = List.of(leader, others(leader).get(0));
+        List<PeerId> side = List.of(leader, others(leader).getFirst());
         simulation.network().partition(side);
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
         for (PeerId peer : cluster.peers()) {
@@ -155,8 +155,8 @@ class ReplicaGroupTest extends ReplicaTest {
             groups.await(groups.propose("a", "first"));
             groups.await(groups.propose("busy", "first"));
             for (int i = 0; i < 10; i++) {
-                var unused = groups.propose("a", "c" + i);
-                var unusedToo = groups.propose("busy", "c" + i);
+                var _ = groups.propose("a", "c" + i);
+                var _ = groups.propose("busy", "c" + i);
                 simulation.run(Duration.ofNanos(100_000));
             }
             groups.close("a");
@@ -237,7 +237,7 @@ class ReplicaGroupTest extends ReplicaTest {
             node = simulation.node(peer);
             counting = new CountingStorage(node.storage());
             try {
-                process = Node.start(node.transport(), self -> counting, node.host());
+                process = Node.start(node.transport(), _ -> counting, node.host());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -312,11 +312,11 @@ class ReplicaGroupTest extends ReplicaTest {
         PeerId leader = start(3);
         assertThat(propose(leader, "a")).isEqualTo(1);
         cluster.crash(leader);
-        cluster.engine(peer -> new Renamed<>(engine()));
+        cluster.engine(_ -> new Renamed<>(engine()));
         restart(leader);
         assertThat(cluster.halted().get(leader)).hasMessageContaining("was written by the engine " + engine().name());
         cluster.crash(leader);
-        cluster.engine(peer -> engine());
+        cluster.engine(_ -> engine());
         cluster.restart(leader);
         assertThat(propose(cluster.awaitLeader(SOON), "b")).isEqualTo(2);
         cluster.awaitConverged(SOON);
@@ -329,7 +329,7 @@ class ReplicaGroupTest extends ReplicaTest {
         cluster.options(
                 options.commandBytesMax(simulation.network().frameBytesMax()).build());
         cluster.start();
-        assertThat(cluster.halted().get(cluster.peers().get(0)))
+        assertThat(cluster.halted().get(cluster.peers().getFirst()))
                 .hasMessageContaining("commandBytesMax")
                 .hasMessageContaining("frameBytesMax");
     }

@@ -38,7 +38,7 @@ class ReplicaHealthTest extends ReplicaTest {
     @Test
     void aLongReplayOfShortCommandsIsNoHang() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         cluster.crash(follower);
         for (int i = 0; i < 20; i++) {
             propose(leader, "a" + i);

@@ -156,7 +156,7 @@ class ReplicaRegressionTest extends EngineTest {
             PeerId leader = cluster.awaitLeader(LONG);
             for (int i = 0; i < 20; i++) {
                 for (PeerId peer : cluster.peers()) {
-                    var unused = cluster.propose(peer, Bytes.ofLong(i));
+                    var _ = cluster.propose(peer, Bytes.ofLong(i));
                 }
                 simulation.run(Duration.ofMillis(1));
             }
@@ -179,7 +179,7 @@ class ReplicaRegressionTest extends EngineTest {
         try (Simulation simulation = new Simulation(1)) {
             AtomicBoolean isOutOfMemory = new AtomicBoolean();
             SimulatedCluster<JournalMachine> cluster = SimulatedCluster.of(simulation, engine(), 1, JournalMachine::new)
-                    .host((node, host) -> new ForwardingHost(host) {
+                    .host((_, host) -> new ForwardingHost(host) {
                         @Override
                         public long nanoTime() {
                             if (isOutOfMemory.getAndSet(false)) {
@@ -193,7 +193,7 @@ class ReplicaRegressionTest extends EngineTest {
             simulation.run(Duration.ofSeconds(1));
 
             // The task of the apply lane reads the clock next.
-            var unused = cluster.checkpoint(only);
+            var _ = cluster.checkpoint(only);
             isOutOfMemory.set(true);
 
             simulation.run(Duration.ofSeconds(1));

@@ -25,7 +25,7 @@ class ReplicaRoleEventTest extends ReplicaTest {
     @Test
     void aLeaderHandsOver() {
         PeerId leader = startListening(3);
-        PeerId next = others(leader).get(0);
+        PeerId next = others(leader).getFirst();
         cluster.await(cluster.transferLeadership(leader, next), SOON);
         assertEndsAs(leader, Role.FOLLOWER, Optional.of(next));
         assertEndsAs(next, Role.LEADER, Optional.of(next));
@@ -79,7 +79,7 @@ class ReplicaRoleEventTest extends ReplicaTest {
     @Test
     void aLeaderAndAFollowerAreRemoved() {
         PeerId leader = startListening(4);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         cluster.await(
                 cluster.changeMembership(leader, now -> now.without(leader).without(follower)), SOON);
         run(4_000);
@@ -104,7 +104,7 @@ class ReplicaRoleEventTest extends ReplicaTest {
         for (int size : new int[] {1, 3}) {
             PeerId leader = startListening(size);
             node(leader).disk().failNextWrite(new IOException("expected by the test"));
-            var unused = send(leader, "b");
+            var _ = send(leader, "b");
             runUntil(() -> cluster.isHalted(leader));
             assertEndsAs(leader, Role.FOLLOWER, Optional.empty());
             assertThat(eventsOf(leader)).endsWith("halted");
@@ -113,7 +113,7 @@ class ReplicaRoleEventTest extends ReplicaTest {
 
     @Test
     void aFollowerHalts() {
-        PeerId follower = others(startListening(3)).get(0);
+        PeerId follower = others(startListening(3)).getFirst();
         halt(follower);
         assertThat(eventsOf(follower)).containsExactly("leader none", "halted");
     }
@@ -130,7 +130,7 @@ class ReplicaRoleEventTest extends ReplicaTest {
 
     @Test
     void aCandidateCloses() {
-        PeerId peer = others(startListening(3)).get(0);
+        PeerId peer = others(startListening(3)).getFirst();
         simulation.network().isolate(peer);
         run(3_000);
         close(peer);
@@ -157,15 +157,15 @@ class ReplicaRoleEventTest extends ReplicaTest {
         assertThat(eventsOf(peer)).filteredOn(event -> event.startsWith("role")).endsWith("role " + role);
         Optional<String> lastLeader = eventsOf(peer).stream()
                 .filter(event -> event.startsWith("leader"))
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
         lastLeader.ifPresent(event -> assertThat(event).isEqualTo(leaderEvent(leader)));
     }
 
     private void halt(PeerId peer) {
-        hooks(peer).apply = command -> {
+        hooks(peer).apply = _ -> {
             throw new AssertionError("expected by the test");
         };
-        var unused = send(peer, "b");
+        var _ = send(peer, "b");
         runUntil(() -> cluster.isHalted(peer));
         run(10);
     }
@@ -189,7 +189,7 @@ class ReplicaRoleEventTest extends ReplicaTest {
     }
 
     private List<String> eventsOf(PeerId peer) {
-        return events.computeIfAbsent(peer, key -> new ArrayList<>());
+        return events.computeIfAbsent(peer, _ -> new ArrayList<>());
     }
 
     private static String leaderEvent(Optional<PeerId> leader) {

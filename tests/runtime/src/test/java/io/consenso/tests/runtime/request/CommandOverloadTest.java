@@ -134,7 +134,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         var peak = offer(20 * factor, 30);
         cluster.peers()
                 .forEach(peer -> assertThat(replica(peer).health().problem()).isEmpty());
-        Replica shedding = replica(from == From.FOLLOWER ? others(leader).get(0) : leader);
+        Replica shedding = replica(from == From.FOLLOWER ? others(leader).getFirst() : leader);
         assertThat(shedding.advice().orElse(""))
                 .contains("sheds load", limit == Limit.APPLY ? "the state machine" : "the network");
         assertThat(ReplicaFigures.of(shedding).read(Metric.SHEDDING_COMMANDS)).isBetween(1.0, 30.0);
@@ -188,7 +188,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         }
         callers.clear();
         addClients(1);
-        cluster.await(burst(1).get(0), SOON);
+        cluster.await(burst(1).getFirst(), SOON);
 
         offer(70, 10);
         run(1_100);
@@ -201,7 +201,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
     void aBurstSucceedsBesideOtherTraffic(From from) {
         begin(from, Limit.APPLY);
         applyTakes(20);
-        Caller importer = callers.get(0);
+        Caller importer = callers.getFirst();
         Caller other = member(others(leader).get(1));
         offer(5, 1);
 
@@ -219,7 +219,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
     @Test
     void aFollowerBlamesItsStateMachineIfTheCommandsOfOthersKeepItBusy() {
         begin(From.FOLLOWER, Limit.APPLY);
-        Caller slow = callers.get(0);
+        Caller slow = callers.getFirst();
         Caller other = member(leader);
         applyTakes(0);
         slow.node().workTakes(Work.APPLY, Duration.ofMillis(12));
@@ -402,7 +402,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
 
         burst(160);
         run(5_000);
-        callers.set(0, member(others(leader).get(0)));
+        callers.set(0, member(others(leader).getFirst()));
         burst(120);
         run(10_100);
 
@@ -414,7 +414,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
     void aRenewalPassesTheWaitingCommands(From from) {
         begin(from, Limit.APPLY);
         offer(60, 8);
-        Caller caller = callers.get(0);
+        Caller caller = callers.getFirst();
 
         Bytes command = nextCommand();
         var renewal = caller.node().call(() -> LibraryCalls.renew(command, caller.group()::propose));
@@ -461,7 +461,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
 
         repetitions.forEach(Runnable::run);
         run(1_000);
-        PeerId other = others(leader).get(0);
+        PeerId other = others(leader).getFirst();
         cluster.await(cluster.transferLeadership(leader, other), SOON);
         run(1_000);
         cluster.await(cluster.transferLeadership(other, leader), SOON);
@@ -469,7 +469,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         // Each client opens its session again, but gets no new command into the log.
         Bytes tooLong = Bytes.wrap(new byte[options.build().commandBytesMax() + 1]);
         callers.forEach(caller -> {
-            var unused = caller.node().call(() -> caller.group().propose(tooLong));
+            var _ = caller.node().call(() -> caller.group().propose(tooLong));
         });
         run(2_000);
         repetitions.forEach(Runnable::run);
@@ -516,7 +516,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         leader = start(3, 1);
         switch (from) {
             case LEADER -> callers.add(member(leader));
-            case FOLLOWER -> callers.add(member(others(leader).get(0)));
+            case FOLLOWER -> callers.add(member(others(leader).getFirst()));
             case CLIENT -> addClients(1);
             case MANY_CLIENTS -> addClients(300);
             case EVERYWHERE -> {
@@ -597,14 +597,13 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
 
     private void callUntil(long endNanos) {
         if (simulation.now() < endNanos) {
-            var unused = burst(1).get(0)
-                    .whenComplete(
-                            (reply, failure) -> simulation.after(Duration.ofMillis(10), () -> callUntil(endNanos)));
+            var _ = burst(1).getFirst()
+                    .whenComplete((_, _) -> simulation.after(Duration.ofMillis(10), () -> callUntil(endNanos)));
         }
     }
 
     private static Throwable failure(CompletableFuture<Bytes> call) {
-        return call.handle((reply, failure) -> failure).getNow(new AssertionError("not done"));
+        return call.handle((_, failure) -> failure).getNow(new AssertionError("not done"));
     }
 
     private static int succeeded(List<CompletableFuture<Bytes>> some) {

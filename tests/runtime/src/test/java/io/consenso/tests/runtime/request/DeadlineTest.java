@@ -30,7 +30,7 @@ class DeadlineTest extends ReplicaTest {
     @ValueSource(booleans = {true, false})
     void aBatchWaitsForItsOwnRequest(boolean isCommand) {
         PeerId leader = startAsleep();
-        var unused = cluster.call(leader, replica -> {
+        var _ = cluster.call(leader, replica -> {
             replica.batch(() -> submitAndWait(leader, isCommand));
             return CompletableFuture.completedFuture(true);
         });
@@ -41,7 +41,7 @@ class DeadlineTest extends ReplicaTest {
     @ValueSource(booleans = {true, false})
     void aSlowCallbackWaitsForItsOwnRequest(boolean isCommand) {
         PeerId leader = startAsleep();
-        var unused = cluster.call(
+        var _ = cluster.call(
                 leader,
                 replica -> replica.query(Bytes.EMPTY).thenRun(() -> {
                     node(leader).takes(Duration.ofSeconds(20));
@@ -54,7 +54,7 @@ class DeadlineTest extends ReplicaTest {
     void theApplyLaneHangs() {
         PeerId leader = startAsleep();
         Replica replica = replica(leader);
-        var unused = cluster.call(
+        var _ = cluster.call(
                 leader,
                 same -> same.propose(Bytes.EMPTY).thenRun(() -> node(leader).takes(HOUR)));
         run(60_000);
@@ -76,7 +76,7 @@ class DeadlineTest extends ReplicaTest {
         SimulatedNode process = node(start(1));
         process.run(() -> {
             var client = PartitionClient.open(process.transport(), "absent", ClientOptions.defaults(), process.host());
-            var unused = client.partition(0).propose(Bytes.EMPTY).whenComplete((reply, failure) -> process.takes(HOUR));
+            var _ = client.partition(0).propose(Bytes.EMPTY).whenComplete((_, _) -> process.takes(HOUR));
             requests.add(client.partition(0).propose(Bytes.EMPTY));
             requests.add(client.placement());
         });

@@ -78,7 +78,7 @@ class FailingCallerTest extends EngineTest {
                         .partitions(1)
                         .copies(1)
                         .engine(engine())
-                        .stateMachine(partition -> new Tally())
+                        .stateMachine(_ -> new Tally())
                         .options(ReplicaOptions.builder()
                                 .servesClients(true)
                                 .requestTimeout(Duration.ofMinutes(1))
@@ -127,7 +127,7 @@ class FailingCallerTest extends EngineTest {
     /** Begins at the end of the stack, so that the first call that passes has the least room to load its classes. */
     private static void callAtEachDepth(Supplier<CompletableFuture<?>> call) throws Exception {
         FutureTask<Integer> task = new FutureTask<>(() -> descend(call));
-        var unused = start(task);
+        var _ = start(task);
         assertThat(task.get(120, SECONDS)).isPositive();
     }
 
@@ -141,7 +141,7 @@ class FailingCallerTest extends EngineTest {
                 call.get().join();
             }
             return passed + 1;
-        } catch (StackOverflowError | InternalError e) {
+        } catch (StackOverflowError | InternalError _) {
             // The JDK wraps an overflow that strikes while it links a lambda.
             return passed;
         }

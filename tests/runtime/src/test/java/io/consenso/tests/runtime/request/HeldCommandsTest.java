@@ -134,7 +134,7 @@ class HeldCommandsTest extends ClusterTest<JournalMachine> {
                 closing = client::close;
             });
         } else {
-            process = node(from == From.LEADER ? leader : others(leader).get(0));
+            process = node(from == From.LEADER ? leader : others(leader).getFirst());
             Replica replica = cluster.replica(process.peer()).orElseThrow();
             sender = replica;
             closing = replica::close;

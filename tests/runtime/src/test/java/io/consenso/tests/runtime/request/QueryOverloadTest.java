@@ -99,7 +99,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return _ -> {};
         }
 
         @Override
@@ -135,7 +135,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
     })
     void aMemberKeepsItsGoodput(boolean views, int factor, boolean leads, boolean isLocal) {
         start(views);
-        PeerId member = leads ? leader : others(leader).get(0);
+        PeerId member = leads ? leader : others(leader).getFirst();
         ReadMode mode = isLocal ? ReadMode.LOCAL : ReadMode.LINEARIZABLE;
 
         assertSurvivesPeak(factor, 10, millis -> cluster.query(member, Bytes.ofLong(millis), mode));
@@ -156,10 +156,10 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
     @Test
     void keepsItsGoodputIfCostlyQueriesFollowAPeakOfCheapOnes() {
         start(false);
-        offer(200, 14, millis -> ask(20));
-        offer(8, 16, millis -> ask(200));
+        offer(200, 14, _ -> ask(20));
+        offer(8, 16, _ -> ask(200));
 
-        var costly = offer(8, 20, millis -> ask(200));
+        var costly = offer(8, 20, _ -> ask(200));
         run(10_100);
 
         assertThat(costly.stream().filter(answer -> hasSucceeded(answer))).hasSizeGreaterThan(90);
@@ -240,7 +240,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
         assertSurvivesPeak(2, 2, millis -> {
             var client = idle.remove();
             var answer = client.apply(millis);
-            var unused = answer.whenComplete((value, failure) -> idle.add(client));
+            var _ = answer.whenComplete((_, _) -> idle.add(client));
             return answer;
         });
     }
@@ -280,7 +280,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
     void aNarrowLinkKeepsItsGoodput(int factor, int timeoutSeconds, int delayMillis) {
         Remote remote = startWithLink(1, delayMillis, timeoutSeconds);
 
-        assertSurvivesPeak(factor, timeoutSeconds, millis -> remote.query(ASK_LONG));
+        assertSurvivesPeak(factor, timeoutSeconds, _ -> remote.query(ASK_LONG));
     }
 
     @Test
@@ -292,7 +292,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
                     remote.process().call(() -> LibraryCalls.renew(Bytes.ofLong(0), client::query)),
                     remote.process().call(() -> client.admin().members()),
                     remote.process().call(() -> client.propose(Bytes.ofLong(0))));
-            offer(10 * CAPACITY, seconds, millis -> remote.query(ASK_LONG));
+            offer(10 * CAPACITY, seconds, _ -> remote.query(ASK_LONG));
 
             assertThat(others).allMatch(QueryOverloadTest::hasSucceeded);
         }
@@ -301,7 +301,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
     @Test
     void burstsSucceedWholeOnANarrowLink() {
         Remote remote = startWithLink(1, 1, 10);
-        LongFunction<CompletableFuture<Bytes>> caller = millis -> remote.query(ASK_LONG);
+        LongFunction<CompletableFuture<Bytes>> caller = _ -> remote.query(ASK_LONG);
 
         assertSucceed(burst(96, 0, caller));
         assertSucceed(offer(5 * CAPACITY, 2, caller));
@@ -314,7 +314,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
     @Test
     void heldQueriesGoOnAfterANarrowLinkHasLostItsAnswers() {
         Remote remote = startWithLink(1, 1, 10);
-        var answers = offer(2 * CAPACITY, 3, millis -> remote.query(ASK_LONG));
+        var answers = offer(2 * CAPACITY, 3, _ -> remote.query(ASK_LONG));
         simulation.network().isolate(remote.process().peer());
         run(2_000);
         simulation.network().heal();
@@ -325,7 +325,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
     @Test
     void heldQueriesGoToTheNextLeader() {
         Remote remote = startWithLink(1, 1, 10);
-        var answers = offer(2 * CAPACITY, 3, millis -> remote.query(ASK_LONG));
+        var answers = offer(2 * CAPACITY, 3, _ -> remote.query(ASK_LONG));
         simulation.network().isolate(leader);
 
         assertSucceed(answers);
@@ -334,7 +334,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
     @Test
     void aLongAndWideLinkHoldsNoQueryBack() {
         Remote remote = startWithLink(100, 150, 10);
-        var answers = offer(10 * CAPACITY, 3, millis -> remote.query(ASK_LONG));
+        var answers = offer(10 * CAPACITY, 3, _ -> remote.query(ASK_LONG));
         run(4 * 150 + 100);
 
         assertThat(answers).allMatch(QueryOverloadTest::hasSucceeded);
@@ -416,7 +416,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
         for (int i = 0; i < rate * seconds; i++) {
             answers.add(caller.apply(cost()));
-            var unused = answers.get(i).thenRun(() -> successes++);
+            var _ = answers.get(i).thenRun(() -> successes++);
             run(1_000 / rate);
         }
         return answers;

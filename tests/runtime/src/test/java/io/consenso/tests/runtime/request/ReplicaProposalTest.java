@@ -46,7 +46,7 @@ class ReplicaProposalTest extends ReplicaTest {
             assertThat(propose(peer, "from " + peer)).isEqualTo(++position);
         }
         assertAllAgree();
-        assertThat(texts(cluster.peers().get(0))).containsExactly("from n1", "from n2", "from n3");
+        assertThat(texts(cluster.peers().getFirst())).containsExactly("from n1", "from n2", "from n3");
     }
 
     @Test
@@ -60,7 +60,7 @@ class ReplicaProposalTest extends ReplicaTest {
         }
         answers.forEach(answer -> cluster.await(answer, SOON));
         assertAllAgree();
-        assertThat(texts(cluster.peers().get(0)))
+        assertThat(texts(cluster.peers().getFirst()))
                 .containsExactlyInAnyOrder("early from n1", "early from n2", "early from n3");
     }
 
@@ -68,7 +68,7 @@ class ReplicaProposalTest extends ReplicaTest {
     void commandsOfOneReplicaAreAppliedInItsOrderThroughALeaderCrash() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
-            PeerId follower = others(leader).get(0);
+            PeerId follower = others(leader).getFirst();
             List<CompletableFuture<Bytes>> answers = new ArrayList<>();
             List<String> sent = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
@@ -91,7 +91,7 @@ class ReplicaProposalTest extends ReplicaTest {
         for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(3, seed);
             simulation.network().options(LinkOptions.hostile().withLoss(0.2).withDuplication(0.3));
-            PeerId follower = others(leader).get(0);
+            PeerId follower = others(leader).getFirst();
             List<CompletableFuture<Bytes>> answers = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 answers.add(send(follower, "c" + i));
@@ -116,7 +116,7 @@ class ReplicaProposalTest extends ReplicaTest {
     void withoutALeaderACommandThatWasNeverSentFailsAsNotLeaderAndIsNeverApplied() {
         prepare(3, 1);
         cluster.start();
-        PeerId alone = cluster.peers().get(0);
+        PeerId alone = cluster.peers().getFirst();
         simulation.network().isolate(alone);
         CompletableFuture<Bytes> answer = send(alone, "never");
         long before = simulation.now();
@@ -151,7 +151,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void r40_aForwardedCommandWhoseLeaderIsCutOffIsUnknownAndMayStillCommitOnce() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "first");
         deafen(follower);
         CompletableFuture<Bytes> answer = send(follower, "applied elsewhere");
@@ -165,7 +165,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void aForwardedCommandThatIsLostOnItsWayIsSentAgain() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "first");
         dropWhere(ReplicaTest::isForward, follower);
         CompletableFuture<Bytes> answer = send(follower, "lost at first");
@@ -187,7 +187,7 @@ class ReplicaProposalTest extends ReplicaTest {
     void r28_overloadIsRefusedWithBoundedMemoryAndPassesByItself() {
         options.pendingMax(50, 1 << 20);
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         for (PeerId peer : List.of(leader, follower)) {
             simulation.network().isolate(peer);
             List<CompletableFuture<Bytes>> answers = IntStream.range(0, 500)
@@ -222,7 +222,7 @@ class ReplicaProposalTest extends ReplicaTest {
     void r28_whatFitsWhereItIsProposedFitsAtTheLeaderToo() {
         options.pendingMax(1_000, 1_000);
         PeerId leader = start(3);
-        assertThat(propose(others(leader).get(0), "x".repeat(5_000))).isEqualTo(1);
+        assertThat(propose(others(leader).getFirst(), "x".repeat(5_000))).isEqualTo(1);
     }
 
     @Test
@@ -235,7 +235,7 @@ class ReplicaProposalTest extends ReplicaTest {
             for (PeerId peer : cluster.peers()) {
                 for (int i = 0; i < 40; i++) {
                     String text = round + "/" + peer + "/" + i + "x".repeat(20);
-                    var unused = send(peer, text).whenComplete((reply, thrown) -> {
+                    var _ = send(peer, text).whenComplete((_, thrown) -> {
                         assertThat(thrown == null || thrown instanceof ConsensusException.Overloaded)
                                 .as("%s", thrown)
                                 .isTrue();
@@ -257,7 +257,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void commandsThatWaitTogetherShareOneEntry() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         for (PeerId peer : List.of(leader, follower)) {
             propose(peer, "opens the session");
             List<CompletableFuture<Bytes>> answers =
@@ -276,7 +276,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void aBatchIsOneEntry() {
         PeerId leader = start(3);
-        for (PeerId peer : List.of(leader, others(leader).get(0))) {
+        for (PeerId peer : List.of(leader, others(leader).getFirst())) {
             propose(peer, "opens the session");
             run(100);
             long before = cluster.status(leader).commitIndex();
@@ -314,7 +314,7 @@ class ReplicaProposalTest extends ReplicaTest {
     void commandsProposedByCallbacksShareOneEntry() {
         for (boolean isLeader : new boolean[] {true, false}) {
             PeerId leader = start(3);
-            PeerId peer = isLeader ? leader : others(leader).get(0);
+            PeerId peer = isLeader ? leader : others(leader).getFirst();
             propose(peer, "opens the session");
             int[] applied = new int[1];
             node(peer)
@@ -345,8 +345,8 @@ class ReplicaProposalTest extends ReplicaTest {
     void r33_aCommandIsAppliedOnceWhenItsLeaderFailsBeforeTheAnswer() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
-            PeerId proposer = others(leader).get(0);
-            PeerId other = others(leader, proposer).get(0);
+            PeerId proposer = others(leader).getFirst();
+            PeerId other = others(leader, proposer).getFirst();
             propose(proposer, "first");
             deafen(proposer);
             CompletableFuture<Bytes> answer = send(proposer, "once");
@@ -365,7 +365,7 @@ class ReplicaProposalTest extends ReplicaTest {
         options.trailingEntries(0);
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
-            PeerId proposer = others(leader).get(0);
+            PeerId proposer = others(leader).getFirst();
             propose(proposer, "first");
             deafen(proposer);
             List<CompletableFuture<Bytes>> answers =
@@ -388,8 +388,8 @@ class ReplicaProposalTest extends ReplicaTest {
     void s44_aRetryAfterFailOverMeetsTheSessionThatTheNewLeaderHasFromASnapshot() {
         options.trailingEntries(0);
         PeerId leader = start(3);
-        PeerId proposer = others(leader).get(0);
-        PeerId next = others(leader, proposer).get(0);
+        PeerId proposer = others(leader).getFirst();
+        PeerId next = others(leader, proposer).getFirst();
         propose(proposer, "first");
         cluster.crash(next);
         deafen(proposer);
@@ -417,7 +417,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void aForwardFrameThatArrivesAgainIsNotAppliedAgain() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         List<Frame> forwards = recordForwards(follower);
         for (int i = 0; i < 20; i++) {
             propose(follower, "c" + i);
@@ -436,7 +436,7 @@ class ReplicaProposalTest extends ReplicaTest {
     void s45_anIdleSessionExpiresByLogTimeAndTheNextCommandOpensANewOneAndIsAppliedOnce() {
         options.sessionTtl(Duration.ofMinutes(1));
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         for (int i = 0; i < 3; i++) {
             assertThat(propose(follower, "f" + i)).isEqualTo(2 * i + 1);
             cluster.nodes().forEach(node -> node.clock().stepWall(Duration.ofHours(1)));
@@ -472,7 +472,7 @@ class ReplicaProposalTest extends ReplicaTest {
     void aCommandSentTwiceAroundTheExpiryOfItsSessionIsUnknownAndAppliedAtMostOnce() {
         options.sessionTtl(Duration.ofMinutes(1));
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "first");
         // Only the question whether the command has arrived is delivered.
         int[] forwarded = new int[1];
@@ -494,7 +494,7 @@ class ReplicaProposalTest extends ReplicaTest {
         options.sessionTtl(Duration.ofMinutes(1)).trailingEntries(0);
         for (long seed = 1; seed <= Seeds.share(20); seed++) {
             PeerId leader = start(3, seed);
-            PeerId proposer = others(leader).get(0);
+            PeerId proposer = others(leader).getFirst();
             propose(proposer, "first");
             deafen(proposer);
             CompletableFuture<Bytes> answer = send(proposer, "once");
@@ -527,7 +527,7 @@ class ReplicaProposalTest extends ReplicaTest {
         simulation.network().options(LinkOptions.hostile());
         for (int i = 0; i < 100; i++) {
             PeerId peer = cluster.peers().get(i % 3);
-            var unused = send(peer, "c" + i);
+            var _ = send(peer, "c" + i);
             run(i % 10 == 0 ? 3_000 : 10);
         }
         simulation.network().options(LinkOptions.reliable());
@@ -539,7 +539,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void aRestartedReplicaProposesInANewSession() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         for (int i = 0; i < 5; i++) {
             propose(follower, "life " + i);
             cluster.crash(follower);
@@ -552,13 +552,13 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void proposingFromWithinAnAnswerWorks() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         for (PeerId peer : List.of(leader, follower)) {
             CompletableFuture<Bytes> chain = node(peer).call(() -> {
                 CompletableFuture<Bytes> last = replica(peer).propose(Bytes.ofUtf8("0 " + peer));
                 for (int i = 1; i < 20; i++) {
                     String text = i + " " + peer;
-                    last = last.thenCompose(reply -> replica(peer).propose(Bytes.ofUtf8(text)));
+                    last = last.thenCompose(_ -> replica(peer).propose(Bytes.ofUtf8(text)));
                 }
                 return last;
             });
@@ -571,7 +571,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void aCallbackThatThrowsDoesNotAffectOthers() {
         PeerId leader = start(3);
-        var unused = send(leader, "a").thenAccept(reply -> {
+        var _ = send(leader, "a").thenAccept(_ -> {
             throw new IllegalStateException("the application's own");
         });
         assertThat(propose(leader, "b")).isEqualTo(2);
@@ -611,7 +611,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void commandsThatFollowALostOneAreLoggedOnce() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "opens the session");
         assertLoggedOnceAfterALoss(leader, follower, 2);
     }
@@ -619,7 +619,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void aLateCopyOfForwardedCommandsDoesNotHideALoss() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "opens the session");
         List<Frame> copies = recordForwards(follower);
         propose(follower, "arrives twice");
@@ -635,7 +635,7 @@ class ReplicaProposalTest extends ReplicaTest {
         int[] forwarded = new int[1];
         simulation
                 .network()
-                .filter((sender, to, group, frame) ->
+                .filter((_, _, _, frame) ->
                         isForward(frame) && ++forwarded[0] == lost ? Verdict.DROP : Verdict.DELIVER);
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
@@ -650,7 +650,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void commandsAreLoggedOnceThoughTheirAnswersTakeLongerThanASecond() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "opens the session");
         delayMessages(280, 1);
         long before = logBytes(leader);
@@ -663,11 +663,11 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void commandsAreLoggedOnceThoughTheirReplicaIsSlowToApplyThem() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "opens the session");
         long before = logBytes(leader);
-        hooks(follower).apply = command -> {
-            hooks(follower).apply = next -> {};
+        hooks(follower).apply = _ -> {
+            hooks(follower).apply = _ -> {};
             node(follower).takes(Duration.ofSeconds(4));
         };
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
@@ -688,8 +688,8 @@ class ReplicaProposalTest extends ReplicaTest {
         PeerId leader = cluster.start().awaitLeader(SOON);
         propose(leader, "opens the session");
         long before = logBytes(leader);
-        hooks(leader).apply = command -> {
-            hooks(leader).apply = next -> {};
+        hooks(leader).apply = _ -> {
+            hooks(leader).apply = _ -> {};
             node(leader).takes(Duration.ofSeconds(1));
         };
 
@@ -710,14 +710,13 @@ class ReplicaProposalTest extends ReplicaTest {
                 peer.equals(leader) ? large.toBuilder().pendingMax(1_000, 1_000).build() : large);
         cluster.start();
         assertThat(cluster.awaitLeader(SOON)).isEqualTo(leader);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(follower, "first");
         // The leader receives commands but no acknowledgements. Two entries are in flight, one command waits, and the
         // next one does not fit.
         simulation
                 .network()
-                .filter((sender, to, group, frame) ->
-                        to.equals(leader) && !isForward(frame) ? Verdict.DROP : Verdict.DELIVER);
+                .filter((_, to, _, frame) -> to.equals(leader) && !isForward(frame) ? Verdict.DROP : Verdict.DELIVER);
         List<CompletableFuture<Bytes>> late = new ArrayList<>();
         for (String command : List.of("a", "b", "c", "x".repeat(2_000), "d")) {
             late.add(send(follower, command));
@@ -734,7 +733,7 @@ class ReplicaProposalTest extends ReplicaTest {
     }
 
     private void proposeForEver(PeerId peer, Bytes command, int[] applied) {
-        var unused = replica(peer).propose(command).whenComplete((reply, thrown) -> {
+        var _ = replica(peer).propose(command).whenComplete((_, thrown) -> {
             applied[0] += thrown == null ? 1 : 0;
             proposeForEver(peer, command, applied);
         });

@@ -39,7 +39,7 @@ class ReplicaReadTest extends ReplicaTest {
                     cluster.call(
                             peer,
                             replica -> replica.propose(Bytes.ofUtf8("own"))
-                                    .thenApply(reply -> replica.status().appliedIndex())),
+                                    .thenApply(_ -> replica.status().appliedIndex())),
                     SOON);
             assertThat(inCallback).isEqualTo(log(leader).lastIndex());
         }
@@ -73,7 +73,7 @@ class ReplicaReadTest extends ReplicaTest {
                 run(50);
                 PeerId leader = cluster.leader().orElse(old);
                 if (!leader.equals(old) && written++ < 20) {
-                    var unused = send(leader, "after " + written)
+                    var _ = send(leader, "after " + written)
                             .thenAccept(reply -> acknowledged = Math.max(acknowledged, reply.toLong()));
                 }
             }
@@ -137,8 +137,7 @@ class ReplicaReadTest extends ReplicaTest {
                             .withReplay(0.3, Duration.ofSeconds(2)));
             for (int i = 0; i < 100; i++) {
                 PeerId peer = cluster.peers().get(i % 3);
-                var unused =
-                        send(peer, "c" + i).thenAccept(reply -> acknowledged = Math.max(acknowledged, reply.toLong()));
+                var _ = send(peer, "c" + i).thenAccept(reply -> acknowledged = Math.max(acknowledged, reply.toLong()));
                 cluster.peers().forEach(this::probe);
                 run(20);
                 if (i % 40 == 39) {
@@ -159,9 +158,9 @@ class ReplicaReadTest extends ReplicaTest {
     @Test
     void aReadOnAFollowerSurvivesTheLossOfOneMessage() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(leader, "a");
-        simulation.network().filter((from, to, group, frame) -> from.equals(follower) ? Verdict.DROP : Verdict.DELIVER);
+        simulation.network().filter((from, _, _, _) -> from.equals(follower) ? Verdict.DROP : Verdict.DELIVER);
         CompletableFuture<Bytes> answer = ask(follower);
         run(20);
         simulation.network().unfilter();
@@ -177,7 +176,7 @@ class ReplicaReadTest extends ReplicaTest {
             PeerId leader = cluster.awaitLeader(Duration.ofMinutes(2));
             propose(leader, "a");
             run(10_000);
-            for (PeerId peer : List.of(leader, others(leader).get(0))) {
+            for (PeerId peer : List.of(leader, others(leader).getFirst())) {
                 List<CompletableFuture<Bytes>> answers = new ArrayList<>();
                 for (int i = 0; i < 100; i++) {
                     answers.add(ask(peer));
@@ -193,12 +192,12 @@ class ReplicaReadTest extends ReplicaTest {
     @Test
     void aQueryFailsAtItsDeadlineThoughItWasGrantedAndItsEntryNeverComes() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(leader, "a");
         cluster.awaitConverged(SOON);
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
+                .filter((_, to, _, frame) ->
                         to.equals(follower) && frame.length() > 4_000 ? Verdict.DROP : Verdict.DELIVER);
         propose(leader, "x".repeat(5_000));
         CompletableFuture<Bytes> query = ask(follower);
@@ -213,7 +212,7 @@ class ReplicaReadTest extends ReplicaTest {
     void everyQueryFailsAtItsDeadlineWhileTheStateMachineHangs() {
         PeerId leader = start(3);
         propose(leader, "a");
-        hooks(leader).apply = command -> simulation.run(Duration.ofMinutes(1));
+        hooks(leader).apply = _ -> simulation.run(Duration.ofMinutes(1));
         CompletableFuture<Bytes> command = send(leader, "hangs");
         run(100);
         for (ReadMode mode : List.of(ReadMode.LINEARIZABLE, ReadMode.LOCAL)) {
@@ -255,7 +254,7 @@ class ReplicaReadTest extends ReplicaTest {
         PeerId leader = start(3);
         propose(leader, "a");
         cluster.awaitConverged(SOON);
-        for (PeerId peer : List.of(leader, others(leader).get(0))) {
+        for (PeerId peer : List.of(leader, others(leader).getFirst())) {
             simulation.network().isolate(peer);
             CompletableFuture<Bytes> read = ask(peer);
             CompletableFuture<Bytes> local = cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL);
@@ -319,7 +318,7 @@ class ReplicaReadTest extends ReplicaTest {
     @Test
     void readsThatWaitTogetherShareARound() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(leader, "a");
         run(50);
         long before = simulation.network().sent();
@@ -334,9 +333,9 @@ class ReplicaReadTest extends ReplicaTest {
     @Test
     void aReadWaitsForTheStateMachineAndNotOnlyForTheLog() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(leader, "a");
-        hooks(follower).apply = command -> simulation.run(Duration.ofSeconds(2));
+        hooks(follower).apply = _ -> simulation.run(Duration.ofSeconds(2));
         propose(leader, "slow on the follower");
         CompletableFuture<Bytes> local = cluster.query(follower, Bytes.EMPTY, ReadMode.LOCAL);
         CompletableFuture<Bytes> read = ask(follower);
@@ -349,7 +348,7 @@ class ReplicaReadTest extends ReplicaTest {
     @Test
     void aClientSeesItsOwnCommandOnAnotherReplicaThatIsBehind() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(leader, "a");
         cluster.awaitConverged(SOON);
         simulation.network().isolate(follower);
@@ -378,7 +377,7 @@ class ReplicaReadTest extends ReplicaTest {
                     simulation.network().heal();
                 }
                 PeerId writer = others(first).get(i % 2);
-                var unused = send(writer, "c" + i).thenAccept(reply -> {
+                var _ = send(writer, "c" + i).thenAccept(reply -> {
                     while (acknowledgedAt.size() < reply.toLong()) {
                         acknowledgedAt.add(simulation.now());
                     }
@@ -402,7 +401,7 @@ class ReplicaReadTest extends ReplicaTest {
     @Test
     void aQueryThatMayBeOldNeedsNoMessagesAfterALinearizableOne() {
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         propose(leader, "a");
         cluster.await(ask(follower), SOON);
         simulation.network().isolate(follower);
@@ -417,7 +416,7 @@ class ReplicaReadTest extends ReplicaTest {
 
     private void probe(PeerId peer) {
         long atLeast = acknowledged;
-        var unused = ask(peer).thenAccept(reply -> {
+        var _ = ask(peer).thenAccept(reply -> {
             answered++;
             if (reply.toLong() < atLeast) {
                 stale.add(peer + " answered " + reply.toLong() + " after " + atLeast + ", seed " + simulation.seed());
@@ -440,7 +439,7 @@ class ReplicaReadTest extends ReplicaTest {
         run(10);
         var strict = ask(leader);
         run(10);
-        var unused = cluster.query(leader, Bytes.EMPTY, ReadMode.LEASE);
+        var _ = cluster.query(leader, Bytes.EMPTY, ReadMode.LEASE);
         run(10);
 
         assertThat(leased).isCompleted();
@@ -467,7 +466,7 @@ class ReplicaReadTest extends ReplicaTest {
         prepareWithLeases();
         cluster.witnesses(cluster.peer(3));
         PeerId leader = cluster.start().awaitLeader(SOON);
-        PeerId other = others(leader, cluster.peer(3)).get(0);
+        PeerId other = others(leader, cluster.peer(3)).getFirst();
         propose(leader, "a");
         run(1_000);
         cluster.crash(other);

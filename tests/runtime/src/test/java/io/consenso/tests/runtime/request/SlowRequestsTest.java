@@ -46,14 +46,14 @@ class SlowRequestsTest extends ReplicaTest {
         for (PeerId peer : cluster.peers()) {
             proposeMany(peer, 20, "fast");
             assertThat(lines()).isEmpty();
-            hooks(peer).apply = command -> node(peer).takes(SLOW);
-            hooks(peer).query = query -> node(peer).takes(SLOW);
+            hooks(peer).apply = _ -> node(peer).takes(SLOW);
+            hooks(peer).query = _ -> node(peer).takes(SLOW);
             propose(peer, "slow");
             propose(peer, "slow");
             assertLogged(peer + ": a command at entry .* 900 ms in apply");
             cluster.await(ask(peer), SOON);
             assertLogged(peer + ": a query .* 900 ms in the query");
-            hooks(peer).apply = command -> {};
+            hooks(peer).apply = _ -> {};
 
             ReplicaFigures figures = ReplicaFigures.of(replica(peer));
             run(55_000);
@@ -68,8 +68,8 @@ class SlowRequestsTest extends ReplicaTest {
     void theLeaderAndTheClientLogARemoteCommand() {
         options.servesClients(true);
         PeerId leader = start(3);
-        hooks(leader).apply = command -> node(leader).takes(SLOW);
-        hooks(leader).query = query -> node(leader).takes(SLOW);
+        hooks(leader).apply = _ -> node(leader).takes(SLOW);
+        hooks(leader).query = _ -> node(leader).takes(SLOW);
         SimulatedNode process = node(PeerId.of("client"));
         process.start();
         run(1);
@@ -89,7 +89,7 @@ class SlowRequestsTest extends ReplicaTest {
 
     @Test
     void aSlowNetworkIsNotBlamedOnTheStateMachine() {
-        PeerId follower = others(start(3)).get(0);
+        PeerId follower = others(start(3)).getFirst();
         propose(follower, "fast");
         run(100);
         delayMessages(200, 0);
@@ -103,8 +103,8 @@ class SlowRequestsTest extends ReplicaTest {
     void aCommandBehindASlowQuerySaysSo() {
         PeerId leader = start(3);
         propose(leader, "fast");
-        hooks(leader).query = query -> node(leader).takes(SLOW);
-        var unused = ask(leader);
+        hooks(leader).query = _ -> node(leader).takes(SLOW);
+        var _ = ask(leader);
         run(50);
         propose(leader, "behind");
         assertThat(lines()).anyMatch(line -> line.matches(".*8.. ms behind earlier work, 0 ms in apply"));
@@ -114,8 +114,8 @@ class SlowRequestsTest extends ReplicaTest {
     void theWaitForALeaderCountsAsTheQueue() {
         PeerId leader = start(3);
         run(100);
-        simulation.network().filter((from, to, group, frame) -> Verdict.DROP);
-        var reply = send(others(leader).get(0), "waits");
+        simulation.network().filter((_, _, _, _) -> Verdict.DROP);
+        var reply = send(others(leader).getFirst(), "waits");
         run(3_000);
         simulation.network().unfilter();
         cluster.await(reply, SOON);
@@ -125,7 +125,7 @@ class SlowRequestsTest extends ReplicaTest {
     @Test
     void aCommandIsLoggedEvenAfterItsDeadline() {
         PeerId only = start(1);
-        hooks(only).apply = command -> node(only).takes(Duration.ofSeconds(12));
+        hooks(only).apply = _ -> node(only).takes(Duration.ofSeconds(12));
         failureOf(send(only, "late"));
         run(3_000);
         assertLogged("12000 ms in apply");

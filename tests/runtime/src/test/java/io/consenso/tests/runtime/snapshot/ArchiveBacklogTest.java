@@ -53,7 +53,7 @@ class ArchiveBacklogTest extends ArchivingTest {
         failArchive();
         write(leader, 9, 10);
         checkpointAll();
-        PeerId damaged = others(leader).get(0);
+        PeerId damaged = others(leader).getFirst();
         long index = log(damaged).lastIndex() - 5;
         cluster.crash(damaged);
         cluster.restart(damaged);

@@ -33,7 +33,7 @@ class ArchiveFaultsTest extends ArchivingTest {
         propose(odd, "second");
         runUntil(() -> metric(odd, Metric.ARCHIVE_LAG_SECONDS) == 0);
         run(800);
-        hooks(odd).reply = reply -> Bytes.ofLong(-1);
+        hooks(odd).reply = _ -> Bytes.ofLong(-1);
         propose(odd, "differs");
         simulation.network().isolate(odd);
         long wrong = checkpoint(odd).index();
@@ -41,7 +41,7 @@ class ArchiveFaultsTest extends ArchivingTest {
         assertThat(history().snapshots()).isEmpty();
 
         // A fetched state agrees with the others, but that says nothing about the replaced one.
-        PeerId sound = others(odd).get(0);
+        PeerId sound = others(odd).getFirst();
         proposeMany(sound, 30, "later");
         run(15_000);
         others(odd).forEach(this::checkpoint);
@@ -85,15 +85,14 @@ class ArchiveFaultsTest extends ArchivingTest {
         run(1_000);
         store.setFailing(false);
         run(120_000);
-        assertThat(ranges().get(ranges().size() - 1).last().index())
-                .isEqualTo(log(leader).lastIndex());
+        assertThat(ranges().getLast().last().index()).isEqualTo(log(leader).lastIndex());
         assertThat(metric(leader, Metric.ARCHIVE_INCOMPLETE)).isZero();
     }
 
     @Test
     void repliesThatMayDifferDoNotHoldASnapshotBack() throws IOException {
         PeerId leader = startArchived();
-        hooks(leader).reply = reply -> Bytes.ofLong(-1);
+        hooks(leader).reply = _ -> Bytes.ofLong(-1);
         writeAndCompact(leader);
         long taken = log(leader).lastIndex();
         run(10_000);
@@ -184,7 +183,7 @@ class ArchiveFaultsTest extends ArchivingTest {
     @Test
     void theBacklogSurvivesTheSnapshotOfAFollowerThatCloses() {
         PeerId leader = startArchived();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         long archived = log(leader).lastIndex();
         store.setFailing(true);
         proposeMany(leader, 10, "c");
@@ -203,8 +202,8 @@ class ArchiveFaultsTest extends ArchivingTest {
         PeerId old = startArchived();
         propose(old, "second");
         run(30_000);
-        store.objects().remove(store.keys("/log/").get(0));
-        PeerId next = others(old).get(0);
+        store.objects().remove(store.keys("/log/").getFirst());
+        PeerId next = others(old).getFirst();
         lead(next);
         run(10_000);
         assertThat(advice(next)).contains("has a gap");
@@ -281,7 +280,7 @@ class ArchiveFaultsTest extends ArchivingTest {
     @Test
     void theOtherStylesOfReplicationConfirmTheirSnapshots() throws IOException {
         List<Function<PeerId, ReplicatedState>> styles =
-                List.of(peer -> new PrimaryRegisterMachine(), peer -> new DecidingRegisterMachine());
+                List.of(_ -> new PrimaryRegisterMachine(), _ -> new DecidingRegisterMachine());
         for (var style : styles) {
             store.objects().clear();
             try (Simulation own = new Simulation(1)) {
@@ -323,7 +322,7 @@ class ArchiveFaultsTest extends ArchivingTest {
                 (call, key) -> call == MemoryArchiveStore.Call.PUT && key.contains("/log/") ? Fault.FAIL : Fault.NONE);
         others(old).forEach(peer -> simulation.network().reset(old, peer));
         simulation.network().isolate(old);
-        propose(others(old).get(0), "not archived");
+        propose(others(old).getFirst(), "not archived");
         long until = history().completeUntilMillis();
         run(120_000);
         assertThat(history().completeUntilMillis()).isEqualTo(until);
@@ -334,7 +333,7 @@ class ArchiveFaultsTest extends ArchivingTest {
         options.snapshotEvery(100_000, 1 << 30, Duration.ofSeconds(20))
                 .sleepAfter(Duration.ofSeconds(2))
                 .archiveRetention(Duration.ofMinutes(1));
-        store.setFaults((call, key) -> call == MemoryArchiveStore.Call.DELETE ? Fault.FAIL : Fault.NONE);
+        store.setFaults((call, _) -> call == MemoryArchiveStore.Call.DELETE ? Fault.FAIL : Fault.NONE);
         PeerId leader = startArchived();
         for (int i = 0; i < 8; i++) {
             propose(leader, "c" + i);
@@ -348,13 +347,13 @@ class ArchiveFaultsTest extends ArchivingTest {
         assertThat(assertComplete(leader)).isPositive();
         assertThat(advice(leader)).isEmpty();
 
-        store.setFaults((call, key) -> call == MemoryArchiveStore.Call.DELETE ? Fault.FAIL : Fault.NONE);
+        store.setFaults((call, _) -> call == MemoryArchiveStore.Call.DELETE ? Fault.FAIL : Fault.NONE);
         for (int i = 0; i < 3; i++) {
             propose(leader, "d" + i);
             run(40_000);
         }
         assertThat(advice(leader)).contains("cannot delete expired objects");
-        lead(others(leader).get(0));
+        lead(others(leader).getFirst());
         propose(leader, "as a follower");
         run(15_000);
         assertThat(advice(leader)).isEmpty();

@@ -55,7 +55,7 @@ class ArchiveWriterTest extends ArchivingTest {
 
         cluster.crash(old);
         store.setFailing(false);
-        propose(others(old).get(0), "later");
+        propose(others(old).getFirst(), "later");
         run(20_000);
         PeerId leader = cluster.awaitLeader(SOON);
         assertThat(assertComplete(leader)).isZero();
@@ -66,7 +66,7 @@ class ArchiveWriterTest extends ArchivingTest {
     void theLagCountsFromTheFirstMissingCommandAfterARestart() {
         PeerId old = startArchived();
         run(100_000);
-        store.setFaults((call, key) -> call == Call.PUT ? Fault.FAIL : Fault.NONE);
+        store.setFaults((call, _) -> call == Call.PUT ? Fault.FAIL : Fault.NONE);
         propose(old, "missing");
         run(100_000);
         cluster.peers().forEach(cluster::crash);
@@ -196,8 +196,8 @@ class ArchiveWriterTest extends ArchivingTest {
     void aCloseBeforeTheFirstSnapshotOfARestoredGroupIsArchivedWarns() {
         startArchived();
         PeerId only = startRestored();
-        cluster.storage((node, storage) -> storage);
-        store.setFaults((call, key) -> key.contains("/chunks/") ? Fault.FAIL : Fault.NONE);
+        cluster.storage((_, storage) -> storage);
+        store.setFaults((_, key) -> key.contains("/chunks/") ? Fault.FAIL : Fault.NONE);
         // Before the first round, and during the upload.
         for (int millis : List.of(1, 10_000)) {
             assertThat(warningsOfACloseAfter(only, millis)).anyMatch(line -> line.contains("lacks a snapshot"));
@@ -230,16 +230,20 @@ class ArchiveWriterTest extends ArchivingTest {
         var report = Verification.of(
                 archive.history(GROUP, replica(leader).identity().orElseThrow()));
         assertThat(report.problems()).isEmpty();
-        assertThat(report.ranges().get(0).first().index()).isGreaterThan(end);
-        assertThat(report.ranges().get(0).last().index()).isEqualTo(log(leader).lastIndex());
+        assertThat(report.ranges().getFirst().first().index()).isGreaterThan(end);
+        assertThat(report.ranges().getFirst().last().index())
+                .isEqualTo(log(leader).lastIndex());
     }
 
     @Test
     void aSleepingGroupIsArchivedAndStaysAsleep() throws IOException {
         options.sleepAfter(Duration.ofSeconds(1)).archiveInterval(Duration.ofSeconds(5));
         PeerId leader = startArchived();
-// The group falls asleep.
-run(1_000); AtomicInteger frames = new AtomicInteger(); simulation.network().filter((from, to, group, frame) -> { frames.incrementAndGet();
+        // The group falls asleep.
+        run(1_000);
+        AtomicInteger frames = new AtomicInteger();
+        simulation.network().filter((_, _, _, _) -> {
+            frames.incrementAndGet();
             return Verdict.DELIVER;
         });
         run(600_000);
@@ -258,7 +262,7 @@ run(1_000); AtomicInteger frames = new AtomicInteger(); simulation.network().fil
         options.archiveInterval(Duration.ofSeconds(intervalSeconds));
         PeerId leader = startArchived();
         List<Call> calls = new ArrayList<>();
-        store.setFaults((call, key) -> {
+        store.setFaults((call, _) -> {
             calls.add(call);
             return Fault.NONE;
         });
@@ -267,7 +271,7 @@ run(1_000); AtomicInteger frames = new AtomicInteger(); simulation.network().fil
                 calls.clear();
             }
             if (commands > 0 && tick % (300 / commands) == 0) {
-                var unused = cluster.propose(leader, Bytes.ofUtf8("c"));
+                var _ = cluster.propose(leader, Bytes.ofUtf8("c"));
             }
             run(200);
         }
@@ -286,14 +290,14 @@ run(1_000); AtomicInteger frames = new AtomicInteger(); simulation.network().fil
             long end = cluster.status(leader).commitIndex();
             assertThat(store.objects()).isEmpty();
             close(leader);
-            assertThat(ranges().get(0).last().index()).isGreaterThanOrEqualTo(end);
+            assertThat(ranges().getFirst().last().index()).isGreaterThanOrEqualTo(end);
         }
     }
 
     @Test
     void aStoreThatHangsStopsNeitherCommandsNorTheClose() {
         PeerId leader = start(1);
-        store.setFaults((call, key) -> {
+        store.setFaults((_, _) -> {
             node(leader).takes(Duration.ofDays(100));
             return Fault.FAIL;
         });
@@ -312,7 +316,7 @@ run(1_000); AtomicInteger frames = new AtomicInteger(); simulation.network().fil
         cluster.peers().forEach(this::restart);
         lead(leader);
         run(2_000);
-        hooks(leader).reply = reply -> Bytes.ofLong(-1);
+        hooks(leader).reply = _ -> Bytes.ofLong(-1);
         propose(leader, "differs");
         checkpoint(leader);
         run(30_000);
@@ -331,7 +335,7 @@ run(1_000); AtomicInteger frames = new AtomicInteger(); simulation.network().fil
         }
         assertThat(assertComplete(leader)).isPositive();
         assertThat(store.keys("/snapshots/")).hasSizeBetween(8, 18);
-        RestorableRange kept = ranges().get(0);
+        RestorableRange kept = ranges().getFirst();
         assertThat(Duration.ofMillis(kept.last().timeMillis() - kept.first().timeMillis()))
                 .isBetween(Duration.ofMinutes(8), Duration.ofMinutes(12));
         assertThat(warnings.take()).isEmpty();
@@ -409,7 +413,7 @@ run(1_000); AtomicInteger frames = new AtomicInteger(); simulation.network().fil
             Archive archive = new Archive(opened);
             assertThat(archive.groups()).hasSize(32);
             for (String group : archive.groups()) {
-                long end = archive.histories(group).get(0).end().index();
+                long end = archive.histories(group).getFirst().end().index();
                 assertThat(nodes.replicasOf(group))
                         .hasSize(3)
                         .allMatch(replica -> replica.status().commitIndex() == end

@@ -50,7 +50,7 @@ abstract class ArchivingTest extends ReplicaTest {
         assertThat(ranges())
                 .map(range -> range.last().index())
                 .containsExactly(cluster.status(peer).commitIndex());
-        return ranges().get(0).first().index();
+        return ranges().getFirst().first().index();
     }
 
     double metric(PeerId peer, Metric metric) {

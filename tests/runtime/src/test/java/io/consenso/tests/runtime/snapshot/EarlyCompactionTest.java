@@ -45,7 +45,7 @@ class EarlyCompactionTest extends ReplicaTest {
 
     /** An engine of a user may compact as far as it is told. */
     private static <M> EngineFactory<M> strict(EngineFactory<M> factory) {
-        return ForwardingEngine.around(factory, (boot, engine) -> new ForwardingEngine<M>(engine) {
+        return ForwardingEngine.around(factory, (_, engine) -> new ForwardingEngine<M>(engine) {
             @Override
             public void snapshotTaken(SnapshotMeta meta, long compactTo) {
                 assertThat(compactTo).isLessThanOrEqualTo(meta.index());
@@ -107,7 +107,7 @@ class EarlyCompactionTest extends ReplicaTest {
     @Test
     void aLeaderKeepsWhatAnAbsentMemberLacks() {
         PeerId leader = startAdvised(1);
-        PeerId absent = others(leader).get(0);
+        PeerId absent = others(leader).getFirst();
         advise(leader, 5);
         long stored = log(absent).lastIndex();
         cluster.crash(absent);
@@ -149,7 +149,7 @@ class EarlyCompactionTest extends ReplicaTest {
     void aPeerThatFetchesKeepsItsSnapshotAndTheLogAfterIt() {
         options.snapshotChunkBytes(16).snapshotBytesPerSecond(200);
         PeerId leader = startAdvised(1);
-        PeerId late = others(leader).get(0);
+        PeerId late = others(leader).getFirst();
         cluster.crash(late);
         write(leader, 5);
         for (int i = 0; i < 1_010; i++) {
@@ -223,12 +223,12 @@ class EarlyCompactionTest extends ReplicaTest {
     @Test
     void aReplicaThatAppliesSlowlyTakesNoSnapshotThatWouldBeOutdatedAtOnce() {
         PeerId leader = startAdvised(1);
-        PeerId slow = others(leader).get(0);
-        hooks(slow).apply = command -> node(slow).takes(Duration.ofSeconds(1));
+        PeerId slow = others(leader).getFirst();
+        hooks(slow).apply = _ -> node(slow).takes(Duration.ofSeconds(1));
         write(leader, 30);
         advise(slow, 25);
         advise(slow, 1_000);
-        hooks(slow).apply = command -> {};
+        hooks(slow).apply = _ -> {};
         assertAllAgree();
 
         assertThat(hooks(slow).snapshots).isZero();
@@ -244,7 +244,7 @@ class EarlyCompactionTest extends ReplicaTest {
         assertThat(floor(witness)).isEqualTo(10);
 
         cluster.crash(leader);
-        assertThat(propose(others(leader, witness).get(0), "y")).isEqualTo(31);
+        assertThat(propose(others(leader, witness).getFirst(), "y")).isEqualTo(31);
     }
 
     @Test
@@ -253,7 +253,7 @@ class EarlyCompactionTest extends ReplicaTest {
         startAdvised(1);
         run(20_000);
         List<PeerId> senders = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, _, _, _) -> {
             senders.add(from);
             return Verdict.DELIVER;
         });
@@ -288,7 +288,7 @@ class EarlyCompactionTest extends ReplicaTest {
             for (int step = 0; step < 12; step++) {
                 PeerId victim = cluster.peers().get(random.nextInt(3));
                 cluster.crash(victim);
-                write(others(victim).get(0), 3);
+                write(others(victim).getFirst(), 3);
                 restart(victim);
                 for (int i = 0; i < 6; i++) {
                     PeerId peer = cluster.peers().get(random.nextInt(3));
@@ -297,7 +297,7 @@ class EarlyCompactionTest extends ReplicaTest {
                 }
             }
             assertAllAgree();
-            assertThat(texts(cluster.peers().get(0))).hasSize(30 + 12 * 3);
+            assertThat(texts(cluster.peers().getFirst())).hasSize(30 + 12 * 3);
             assertThat(cluster.peers()).allMatch(peer -> floor(peer) > 0);
         }
     }

@@ -121,7 +121,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         options.snapshotEvery(1 << 30, 400_000, NEVER);
         prepare(4, 1);
         PeerId added = cluster.peers().get(3);
-        cluster.voters(peer -> others(added)).joining(List.of(added));
+        cluster.voters(_ -> others(added)).joining(List.of(added));
         PeerId leader = cluster.start().awaitLeader(SOON);
         cluster.await(cluster.changeMembership(leader, now -> now.withVoter(added, "n4")), Duration.ofMinutes(1));
         assertThat(cluster.status(added).snapshotIndex()).isZero();
@@ -135,7 +135,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aSnapshotIsTakenOnRequestAndItsPositionReturned() {
         options.trailingEntries(0);
         PeerId leader = start(3);
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         proposeMany(leader, 5, "c");
         cluster.awaitConverged(SOON);
         for (PeerId peer : List.of(leader, follower)) {
@@ -174,7 +174,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         prepare(3, 1);
         cluster.start();
         CompletableFuture<SnapshotMeta> early =
-                cluster.checkpoint(cluster.peers().get(0));
+                cluster.checkpoint(cluster.peers().getFirst());
         propose(cluster.awaitLeader(SOON), "first");
         assertThat(cluster.await(early, SOON).index()).isPositive();
     }
@@ -236,7 +236,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         simulation.network().options(LinkOptions.hostile().withLoss(0.2).withDuplication(0.1));
         countChunks(behind);
         cluster.restart(behind);
-        long length = length(others(behind).get(0));
+        long length = length(others(behind).getFirst());
         cluster.awaitConverged(Duration.ofMinutes(2));
         assertAllAgree();
         assertThat(hooks(behind).restores).isEqualTo(1);
@@ -253,7 +253,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         cluster.awaitConverged(SOON);
         assertAllAgree();
         assertThat(hooks(behind).restores).isEqualTo(1);
-        long length = length(others(behind).get(0));
+        long length = length(others(behind).getFirst());
         assertThat(chunkBytes).isBetween(length, length + 5 * CHUNK);
     }
 
@@ -275,7 +275,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         PeerId behind = leaveBehind(3, 1);
         fetchChunks(behind, 10);
         List<PeerId> silent = new ArrayList<>();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, to, _, frame) -> {
             if (!to.equals(behind) || !SNAPSHOT_CHUNK.isOf(frame)) {
                 return Verdict.DELIVER;
             }
@@ -285,10 +285,10 @@ class ReplicaSnapshotTest extends ReplicaTest {
             return silent.contains(from) ? Verdict.DROP : Verdict.DELIVER;
         });
         run(20_000);
-        cluster.crash(silent.get(0));
+        cluster.crash(silent.getFirst());
         assertThat(simulation.runUntil(() -> hooks(behind).restores > 0, Duration.ofSeconds(5)))
                 .isTrue();
-        cluster.restart(silent.get(0));
+        cluster.restart(silent.getFirst());
         assertAllAgree();
     }
 
@@ -308,7 +308,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
             others(behind).forEach(peer -> simulation.network().reset(peer, behind));
         }
         assertThat(hooks(behind).restores).isEqualTo(1);
-        long length = length(others(behind).get(0));
+        long length = length(others(behind).getFirst());
         assertThat(chunkBytes).isBetween(length, length + length / 2);
         assertAllAgree();
     }
@@ -318,10 +318,10 @@ class ReplicaSnapshotTest extends ReplicaTest {
         PeerId behind = leaveBehind(3, 1);
         delayMessages(50, 1);
         fetchChunks(behind, 1);
-        long length = length(others(behind).get(0));
+        long length = length(others(behind).getFirst());
         List<CompletableFuture<SnapshotMeta>> calls = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            var unused = send(others(behind).get(0), "b" + i);
+            var _ = send(others(behind).getFirst(), "b" + i);
             run(100);
             others(behind).forEach(peer -> calls.add(cluster.checkpoint(peer)));
         }
@@ -365,7 +365,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aSnapshotIsInstalledOverWhatTheReplicaHasAndWhileItServes() {
         options.trailingEntries(0).snapshotChunkBytes(CHUNK);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         proposeMany(leader, 10, "a");
         propose(behind, "own");
         cluster.awaitConverged(SOON);
@@ -395,7 +395,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         options.trailingEntries(0).snapshotEvery(20, 1 << 30, NEVER);
         for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(3, seed);
-            PeerId slow = others(leader).get(0);
+            PeerId slow = others(leader).getFirst();
             hooks(slow).apply = command -> {
                 if (command.payload().toUtf8().equals("c15")) {
                     simulation.run(Duration.ofSeconds(6));
@@ -427,7 +427,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void s36_aSnapshotIsRestoredBeforeTheNextIsFetched() {
         options.trailingEntries(0).snapshotEvery(1 << 30, 1 << 30, NEVER);
         PeerId leader = start(3);
-        PeerId slow = others(leader).get(0);
+        PeerId slow = others(leader).getFirst();
         propose(leader, "first");
         cluster.awaitConverged(SOON);
         hooks(slow).apply = command -> {
@@ -445,7 +445,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
             taken.add(checkpoint(leader));
             simulation.network().heal();
             run(5_000);
-            assertThat(snapshots(slow).latest().map(SnapshotStore.Stored::meta)).contains(taken.get(0));
+            assertThat(snapshots(slow).latest().map(SnapshotStore.Stored::meta)).contains(taken.getFirst());
         }
         assertThat(hooks(slow).restores).isZero();
         run(25_000);
@@ -464,7 +464,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         };
         cluster.restart(behind);
         runUntil(() -> hooks(behind).restores == 1);
-        propose(others(behind).get(0), "newer");
+        propose(others(behind).getFirst(), "newer");
         others(behind).forEach(this::checkpoint);
         run(11_000);
         assertThat(hooks(behind).restores).isEqualTo(1);
@@ -476,7 +476,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void r21_aReplicaCatchesUpThoughNewSnapshotsAreDueFasterThanOneTravels() {
         options.trailingEntries(0).snapshotEvery(20, 1 << 30, NEVER).snapshotChunkBytes(200);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         proposeMany(leader, 200, "a");
         delayMessages(5, 1);
@@ -503,13 +503,13 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aReplicaThatRestoresForLongNeedsNoSecondSnapshot() {
         options.trailingEntries(10).snapshotEvery(20, 1 << 30, NEVER);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         proposeMany(leader, 250, "a");
         hooks(behind).restore = () -> simulation.run(Duration.ofMinutes(1));
         cluster.restart(behind);
         for (int i = 0; i < 1_500; i++) {
-            var unused = send(leader, "b" + i);
+            var _ = send(leader, "b" + i);
             run(50);
         }
         assertThat(cluster.status(behind).appliedIndex())
@@ -527,7 +527,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aReplicaThatHaltsAfterAFetchDoesNotDelayTheSnapshotsOfOthers() {
         options.trailingEntries(10).snapshotEvery(20, 1 << 30, NEVER);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         proposeMany(leader, 100, "a");
         hooks(behind).restore = () -> {
@@ -547,7 +547,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aSnapshotIsSentOnceOverASlowLink() {
         options.trailingEntries(0).snapshotChunkBytes(4 << 10);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         proposeMany(leader, 200, "x".repeat(1_000));
         run(100);
@@ -561,7 +561,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
                             LinkOptions.reliable().withDelay(Duration.ofMillis(700), Duration.ofMillis(1)));
         }
         AtomicLong sent = new AtomicLong();
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((_, _, _, frame) -> {
             sent.addAndGet(SNAPSHOT_CHUNK.isOf(frame) ? frame.length() : 0);
             return FrameFilter.Verdict.DELIVER;
         });
@@ -594,7 +594,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
                 .largeSnapshotBytes(10_000)
                 .catchUpBytesMax(400_000);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         String kilobyte = "x".repeat(1_000);
         cluster.crash(behind);
         for (int count : List.of(150, 110)) {
@@ -616,7 +616,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void longRepliesDoNotFillSnapshots() {
         PeerId leader = start(3);
         Bytes reply = Bytes.wrap(new byte[1 << 20]);
-        cluster.peers().forEach(peer -> hooks(peer).reply = count -> reply);
+        cluster.peers().forEach(peer -> hooks(peer).reply = _ -> reply);
 
         cluster.batch(
                         leader,
@@ -635,7 +635,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         long bytesMax = 50_000;
         options.trailingEntries(10).snapshotEvery(20, 1 << 30, NEVER).catchUpBytesMax(bytesMax);
         PeerId leader = start(3);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         proposeMany(leader, 50, "a");
         hooks(behind).restore = () -> simulation.run(Duration.ofDays(1));
@@ -643,7 +643,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         run(1_000);
         long most = 0;
         for (int i = 0; i < 3_000; i++) {
-            var unused = send(leader, "b" + i);
+            var _ = send(leader, "b" + i);
             run(20);
             most = Math.max(most, bytesKept(leader));
         }
@@ -675,8 +675,8 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aFetchedSnapshotThatIsDamagedBeforeItsRestoreIsFetchedAgain() {
         PeerId behind = leaveBehind(3, 1);
         restart(behind);
-        hooks(behind).query = query -> node(behind).takes(Duration.ofSeconds(5));
-        var unused = cluster.query(behind, Bytes.EMPTY, ReadMode.LOCAL);
+        hooks(behind).query = _ -> node(behind).takes(Duration.ofSeconds(5));
+        var _ = cluster.query(behind, Bytes.EMPTY, ReadMode.LOCAL);
         runUntil(() -> snapshots(behind).latest().isPresent());
         node(behind).disk().damageSnapshot(GROUP);
         assertAllAgree();
@@ -745,7 +745,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
             Set<Long> captured = new HashSet<>();
             List<Long> twice = new ArrayList<>();
             prepare(3, 1);
-            cluster.listener(peer -> new ReplicaListener() {
+            cluster.listener(_ -> new ReplicaListener() {
                 @Override
                 public void onSnapshot(SnapshotMeta snapshot, boolean installed) {
                     if (!captured.add(snapshot.index())) {
@@ -772,7 +772,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aStateIsRestoredThroughABuffer() {
         int[] reads = new int[1];
         prepare(1, 1);
-        cluster.storage((node, storage) -> new CountingReads(storage, reads));
+        cluster.storage((_, storage) -> new CountingReads(storage, reads));
         cluster.start();
         PeerId only = cluster.awaitLeader(SOON);
         proposeMany(only, 500, "a");
@@ -791,7 +791,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         run(50);
         node(leader).disk().failNextWrite(new IOException("EIO"));
         assertThat(failureOf(cluster.checkpoint(leader))).hasMessageContaining("EIO");
-        PeerId other = others(leader).get(0);
+        PeerId other = others(leader).getFirst();
         proposeMany(other, 10, "b");
         node(leader).crash();
         cluster.restart(leader);
@@ -806,7 +806,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         for (int trailing : new int[] {0, 1_000}) {
             options.trailingEntries(trailing);
             PeerId leader = start(3);
-            PeerId away = others(leader).get(0);
+            PeerId away = others(leader).getFirst();
             cluster.crash(away);
             proposeMany(leader, 20, "c");
             checkpoint(leader);
@@ -821,7 +821,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aReplicaThatWasOfflineForAPieceOfTheTrailingPartNeedsNoSnapshot() {
         options.trailingEntries(30).snapshotEvery(20, 1 << 30, NEVER);
         PeerId leader = start(3);
-        PeerId away = others(leader).get(0);
+        PeerId away = others(leader).getFirst();
         proposeMany(leader, 30, "a");
         cluster.awaitConverged(SOON);
         cluster.crash(away);
@@ -838,7 +838,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     private PeerId leaveBehind(int size, long seed) {
         options.trailingEntries(0).snapshotEvery(1 << 30, 1 << 30, NEVER).snapshotChunkBytes(CHUNK);
         PeerId leader = start(size, seed);
-        PeerId behind = others(leader).get(0);
+        PeerId behind = others(leader).getFirst();
         cluster.crash(behind);
         chunks = 0;
         chunkBytes = 0;
@@ -865,7 +865,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     private void countChunks(PeerId to) {
-        simulation.network().filter((from, receiver, group, frame) -> {
+        simulation.network().filter((_, receiver, _, frame) -> {
             if (receiver.equals(to) && SNAPSHOT_CHUNK.isOf(frame)) {
                 chunks++;
                 chunkBytes += Math.min(CHUNK, frame.length());
@@ -931,7 +931,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     void aSnapshotIsNotSentFasterThanTheLimit() {
         options.trailingEntries(0).snapshotBytesPerSecond(10_000);
         PeerId leader = start(3);
-        PeerId late = others(leader).get(0);
+        PeerId late = others(leader).getFirst();
         cluster.crash(late);
         proposeMany(leader, 50, "x".repeat(1_000));
         run(100);

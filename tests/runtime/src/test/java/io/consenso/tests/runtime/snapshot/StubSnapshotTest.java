@@ -86,8 +86,8 @@ class StubSnapshotTest extends ClusterTest<StateMachine> {
             cluster.await(send(old, "command"), SOON);
             run(30_000);
         }
-        store.objects().remove(store.keys("/log/").get(0));
-        PeerId next = others(old).get(0);
+        store.objects().remove(store.keys("/log/").getFirst());
+        PeerId next = others(old).getFirst();
         cluster.await(cluster.transferLeadership(old, next), SOON);
         run(10_000);
         String advice = cluster.replica(next).orElseThrow().advice().orElse("");

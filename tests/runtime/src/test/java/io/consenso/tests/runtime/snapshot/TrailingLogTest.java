@@ -112,7 +112,7 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
 
     private long keptForAbsentMember(int length) {
         PeerId leader = start();
-        cluster.crash(others(leader).get(0));
+        cluster.crash(others(leader).getFirst());
         write(leader, length);
         return kept(leader);
     }
@@ -120,7 +120,7 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
     @Test
     void aMemberThatMissedSomeCommandsFetchesNoState() {
         PeerId leader = start();
-        PeerId absent = others(leader).get(0);
+        PeerId absent = others(leader).getFirst();
         cluster.crash(absent);
         write(leader, 8);
         cluster.restart(absent);
@@ -198,7 +198,7 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
     @Tag("long")
     void aMemberGetsALongLogFromTheLeader() {
         PeerId leader = start();
-        PeerId absent = others(leader).get(0);
+        PeerId absent = others(leader).getFirst();
         cluster.crash(absent);
         writeLongLog(leader);
         checkpoint(leader);
@@ -232,7 +232,7 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
     @Tag("long")
     void aFollowerKeepsNoLongLogThatNobodyLacks() {
         PeerId leader = start();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         run(1_000);
         writeLongLog(leader);
         checkpoint(follower);
@@ -245,10 +245,10 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
     @Tag("long")
     void theLogStaysIfTheSnapshotIsDamagedBeforeTheLeaderHasAnswered() {
         PeerId leader = start();
-        PeerId follower = others(leader).get(0);
+        PeerId follower = others(leader).getFirst();
         run(1_000);
         writeLongLog(leader);
-        simulation.network().filter((from, to, group, frame) -> {
+        simulation.network().filter((from, to, _, frame) -> {
             if (from.equals(leader) && LOG_NEED.isOf(frame)) {
                 withDamagedSnapshot.add(to);
             }

@@ -55,7 +55,7 @@ class TwoHistoriesTest extends ArchivingTest {
         run(120_000);
         runBeside(other(leader), leader, 10);
         assertThat(advice(leader)).contains(ADVICE);
-        PeerId next = others(leader).get(0);
+        PeerId next = others(leader).getFirst();
         lead(next);
         run(1_000);
         assertThat(advice(next)).contains(ADVICE);

@@ -50,8 +50,8 @@ final class Albums extends RocksStateMachine<Long, Long, Long, Bytes> {
 
     @Override
     protected List<MigrationStep> migrationSteps() {
-        Table<Long, Bytes> first = TABLES.get(0);
-        return version < 2 ? List.of() : List.of(MigrationStep.convert(2, first, first, (key, value) -> value));
+        Table<Long, Bytes> first = TABLES.getFirst();
+        return version < 2 ? List.of() : List.of(MigrationStep.convert(2, first, first, (_, value) -> value));
     }
 
     @Override

@@ -101,7 +101,7 @@ final class SmallVolumeNode implements AutoCloseable {
             } catch (ExecutionException e) {
                 assertThat(e).hasCauseInstanceOf(ConsensusException.NoSpace.class);
                 return false;
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 return false;
             }
         });

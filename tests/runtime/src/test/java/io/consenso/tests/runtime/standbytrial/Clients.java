@@ -34,7 +34,7 @@ final class Clients {
     /** What a history that has not replied yet must begin with. */
     private String inherited = "";
 
-    private Predicate<PeerId> mustBeSilent = peer -> false;
+    private Predicate<PeerId> mustBeSilent = _ -> false;
     private int tags;
 
     Clients(Sites sites, List<String> mistakes) {
@@ -69,7 +69,7 @@ final class Clients {
         CompletableFuture<Bytes> answer = tag.isEmpty()
                 ? sites.cluster.query(via, Bytes.EMPTY, sites.any(List.of(ReadMode.LINEARIZABLE, ReadMode.LEASE)))
                 : sites.cluster.propose(via, Bytes.ofUtf8(tag));
-        var unused = answer.whenComplete((reply, failure) -> {
+        var _ = answer.whenComplete((reply, failure) -> {
             if (failure == null) {
                 replica.orElseThrow()
                         .identity()

@@ -79,7 +79,7 @@ final class Sites {
         if (draws(2, "sleeping group")) {
             options.sleepAfter(Duration.ofSeconds(2));
         }
-        cluster.autopilot(peer -> () -> read(peer), peer -> AutopilotOptions.defaults())
+        cluster.autopilot(peer -> () -> read(peer), _ -> AutopilotOptions.defaults())
                 .options(peer -> (hasArchive ? options.archive(archive.seenBy(cluster.node(peer))) : options).build());
         LinkOptions far = LinkOptions.reliable().withDelay(Duration.ofMillis(40), Duration.ofMillis(1));
         for (PeerId one : first) {

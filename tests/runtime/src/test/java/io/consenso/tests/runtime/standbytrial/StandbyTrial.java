@@ -159,10 +159,10 @@ final class StandbyTrial {
         sites.want(lost, lost, List.of(), 0);
         settle(List.of());
         sites.note("stand-bys dropped from the list");
-        GroupIdentity history = sites.history(lost.get(0)).orElseThrow();
+        GroupIdentity history = sites.history(lost.getFirst()).orElseThrow();
         boolean restores = sites.hasArchive && sites.random.nextBoolean();
         if (restores) {
-            long index = cluster.status(lost.get(0)).appliedIndex();
+            long index = cluster.status(lost.getFirst()).appliedIndex();
             await("the archive", SETTLE_MILLIS, () -> sites.archive.lastIndex(cluster.name(), history) >= index);
         }
         sites.stopped.addAll(lost);
@@ -287,11 +287,11 @@ final class StandbyTrial {
         // Requests that were forwarded may still be on their way.
         sites.simulation.run(Duration.ofSeconds(1));
         cluster.awaitConverged(Duration.ofMillis(SETTLE_MILLIS));
-        String state = Clients.stateOf(sites, live.get(0));
+        String state = Clients.stateOf(sites, live.getFirst());
         assertThat(cluster.peers())
                 .allMatch(peer -> Clients.stateOf(sites, peer).equals(state), "has " + state);
-        clients.checkFinal(sites.history(live.get(0)).orElseThrow(), state);
-        checkSubscriber(live.get(0));
+        clients.checkFinal(sites.history(live.getFirst()).orElseThrow(), state);
+        checkSubscriber(live.getFirst());
         assertThat(mistakes).isEmpty();
     }
 
@@ -354,7 +354,7 @@ final class StandbyTrial {
         }
         faults.endUntil(sites.simulation.now());
         if (!mistakes.isEmpty()) {
-            throw new AssertionError(mistakes.get(0));
+            throw new AssertionError(mistakes.getFirst());
         }
     }
 

@@ -41,7 +41,7 @@ final class Subscriber {
         Reading next = new Reading();
         reading = next;
         if (sites.cluster.replica(peer).isPresent()) {
-            var unused = sites.cluster.call(peer, replica -> {
+            var _ = sites.cluster.call(peer, replica -> {
                 replica.events(position).subscribe(next);
                 return CompletableFuture.completedFuture(true);
             });

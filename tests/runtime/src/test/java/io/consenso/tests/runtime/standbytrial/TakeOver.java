@@ -140,7 +140,7 @@ final class TakeOver {
 
     private <T> Optional<T> withStopped(PeerId peer, Tool<T> tool) {
         SimulatedNode node = sites.cluster.node(peer);
-        node.program(started -> {});
+        node.program(_ -> {});
         node.restart();
         Optional<T> result = sites.cluster.await(
                 node.call(() -> {
@@ -158,7 +158,7 @@ final class TakeOver {
 
     private <T> Optional<T> open(SimulatedNode node, Command<T> command) throws IOException {
         Storage storage = node.storage();
-        try (Node opened = Node.start(node.transport(), self -> storage, node.host())) {
+        try (Node opened = Node.start(node.transport(), _ -> storage, node.host())) {
             StoredGroup stored = new StoredGroup(storage, sites.cluster.name());
             return Optional.of(command.run(stored.survivorWithoutAsking(opened, sites.engine)));
         } catch (IllegalStateException e) {

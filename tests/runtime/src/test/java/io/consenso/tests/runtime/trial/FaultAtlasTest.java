@@ -93,10 +93,10 @@ class FaultAtlasTest extends ReplicaTest {
     private void isReplacedWithoutRepair(String rot) {
         Faults faults = apply("1.499s " + rot + "; 1.5s crash n2 0.5s");
         EngineFactory<?> engine = engine();
-        cluster.engine(peer -> (EngineFactory<?>) Proxy.newProxyInstance(
+        cluster.engine(_ -> (EngineFactory<?>) Proxy.newProxyInstance(
                 EngineFactory.class.getClassLoader(),
                 new Class<?>[] {EngineFactory.class},
-                (proxy, method, arguments) ->
+                (_, method, arguments) ->
                         method.getName().equals("canRepair") ? false : method.invoke(engine, arguments)));
         load(7_000);
         assertThat(faults.isRepairing()).isFalse();
@@ -180,7 +180,7 @@ class FaultAtlasTest extends ReplicaTest {
         for (int passed = 0; passed < millis; passed += 10) {
             long id = next++;
             PeerId peer = cluster.peers().get((int) (id % cluster.peers().size()));
-            var unused = cluster.propose(peer, Bytes.ofLong(id)).thenAccept(reply -> acknowledged.add(id));
+            var _ = cluster.propose(peer, Bytes.ofLong(id)).thenAccept(_ -> acknowledged.add(id));
             run(10);
         }
     }

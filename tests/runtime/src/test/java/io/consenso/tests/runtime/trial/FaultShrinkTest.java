@@ -92,7 +92,7 @@ class FaultShrinkTest extends EngineTest {
             }
         }
         assertThat(isShort).as("one of %s", tried).isTrue();
-        return tried.get(tried.size() - 1);
+        return tried.getLast();
     }
 
     private boolean diverges(FaultSchedule schedule) {
@@ -131,12 +131,12 @@ class FaultShrinkTest extends EngineTest {
     }
 
     private static boolean differ(SimulatedCluster<JournalMachine> cluster) {
-        JournalMachine first = cluster.machine(cluster.peers().get(0));
+        JournalMachine first = cluster.machine(cluster.peers().getFirst());
         return cluster.peers().stream().anyMatch(peer -> !cluster.machine(peer).agreesWith(first));
     }
 
     private static <M> EngineFactory<M> hasty(EngineFactory<M> careful) {
-        return ForwardingEngine.around(careful, (boot, engine) -> new Hasty<>(engine));
+        return ForwardingEngine.around(careful, (_, engine) -> new Hasty<>(engine));
     }
 
     /** Returns the acknowledged numbers. */
@@ -172,7 +172,7 @@ class FaultShrinkTest extends EngineTest {
         void act() {
             long id = next++;
             PeerId peer = cluster.peers().get(random.nextInt(cluster.peers().size()));
-            var unused = cluster.propose(peer, Bytes.ofLong(id)).thenRun(() -> acknowledged.add(id));
+            var _ = cluster.propose(peer, Bytes.ofLong(id)).thenRun(() -> acknowledged.add(id));
             if (next < 300) {
                 cluster.simulation().after(Duration.ofMillis(20), this::act);
             }

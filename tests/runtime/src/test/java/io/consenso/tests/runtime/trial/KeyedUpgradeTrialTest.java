@@ -76,7 +76,7 @@ class KeyedUpgradeTrialTest {
     }
 
     private static Workload payments(String prefix) {
-        return Workload.perClient(number -> new Workload.SimulatedClient() {
+        return Workload.perClient(_ -> new Workload.SimulatedClient() {
             @Override
             public Request next(RandomGenerator random) {
                 String key = prefix + random.nextLong();

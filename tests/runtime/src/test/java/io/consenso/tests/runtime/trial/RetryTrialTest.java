@@ -126,7 +126,7 @@ class RetryTrialTest {
         @Override
         public Request next(RandomGenerator random) {
             if (!holds.isEmpty() && random.nextBoolean()) {
-                return command(random, "capture " + holds.get(0));
+                return command(random, "capture " + holds.getFirst());
             }
             return command(random, random.nextInt(3) == 0 ? "deposit 10" : "hold 10");
         }
@@ -176,14 +176,14 @@ class RetryTrialTest {
                 .replicas(3)
                 .clients(4)
                 .faultyFor(Duration.ofSeconds(10))
-                .workload(Workload.perClient(number -> new Shop()))
-                .retrying(command -> true);
+                .workload(Workload.perClient(_ -> new Shop()))
+                .retrying(_ -> true);
     }
 
     /** All deposits have the same reply, so only a later balance shows a second effect. */
     private Trial<Payments> deposits(Keys keys) {
         return payments(Raft.engine(), keys)
-                .workload((random, client) -> command(random, random.nextInt(4) == 0 ? "balance 0" : "deposit 1"))
+                .workload((random, _) -> command(random, random.nextInt(4) == 0 ? "balance 0" : "deposit 1"))
                 .retrying(command -> command.payload().toUtf8().contains("deposit"));
     }
 
@@ -239,7 +239,7 @@ class RetryTrialTest {
 
     @Test
     void withoutRetriesAClientLearnsThatAnOutcomeIsUnknown() {
-        Trial<Payments> trial = payments(Raft.engine(), Keys.NONE).retrying(command -> false);
+        Trial<Payments> trial = payments(Raft.engine(), Keys.NONE).retrying(_ -> false);
         for (int seed = 1; seed <= SEEDS_MAX && !received.contains("OutcomeUnknown"); seed++) {
             assertThat(trial.runOnce(seed).effects()).doesNotContainKey("retried commands");
         }
@@ -251,7 +251,7 @@ class RetryTrialTest {
         // A command that is always rejected needs no key.
         Request rejected = Request.command("other", RegisterMachine.fail("other"));
         Trial<RegisterMachine> trial = Trial.of(Raft.engine(), RegisterMachine::new)
-                .workload(Workload.perClient(number -> new Workload.SimulatedClient() {
+                .workload(Workload.perClient(_ -> new Workload.SimulatedClient() {
                     private int replies;
 
                     @Override
@@ -275,7 +275,7 @@ class RetryTrialTest {
     @Test
     void anExceptionOfAClientFailsTheRun() {
         Trial<RegisterMachine> trial = Trial.of(Raft.engine(), RegisterMachine::new)
-                .workload(Workload.perClient(number -> new Workload.SimulatedClient() {
+                .workload(Workload.perClient(_ -> new Workload.SimulatedClient() {
                     @Override
                     public Request next(RandomGenerator random) {
                         return Request.command("", RegisterMachine.add("sum", 1));

@@ -58,7 +58,7 @@ class RocksTrialTest {
         return Trial.of(Raft.engine(), RegisterMachine::new)
                 .workload(Workload.registers(6))
                 .faults(options -> options.withoutKinds(DISK))
-                .storage((node, simulated) -> open(node));
+                .storage((node, _) -> open(node));
     }
 
     private Storage open(SimulatedNode node) {

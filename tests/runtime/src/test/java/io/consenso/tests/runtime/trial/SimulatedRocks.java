@@ -25,7 +25,7 @@ final class SimulatedRocks extends ForwardingStorage {
     SimulatedRocks(SimulatedNode node, Path directory) {
         super(open(node, directory));
         this.node = node;
-        node.onDeath(how -> closeAsKilled());
+        node.onDeath(_ -> closeAsKilled());
     }
 
     private static Storage open(SimulatedNode node, Path directory) {

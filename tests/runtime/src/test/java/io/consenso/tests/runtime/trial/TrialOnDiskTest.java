@@ -92,7 +92,7 @@ class TrialOnDiskTest {
     void aStateMachineThatStartsEmptyAndHaltsForErrorsPasses() {
         AtomicInteger told = new AtomicInteger();
         passesWithAFailedDisk(Trial.inDirectory(Raft.engine(), directory -> new OwnFile(directory, Mistake.NONE))
-                .onDiskFailure(counter -> told.incrementAndGet()));
+                .onDiskFailure(_ -> told.incrementAndGet()));
         assertThat(told).hasPositiveValue();
     }
 

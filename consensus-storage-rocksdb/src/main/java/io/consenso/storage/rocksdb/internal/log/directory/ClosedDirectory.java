@@ -65,7 +65,7 @@ public final class ClosedDirectory {
     /** See {@code RocksStorage.moveAside}. */
     @SuppressWarnings("try") // the lock is only held
     public static Path moveAside(Path directory) throws IOException {
-        try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
+        try (DirectoryLock _ = DirectoryLock.acquire(directory)) {
             requireOneFileSystem(directory);
             Path aside = createAside(directory, DAMAGED);
             for (String name : PARTS) {

@@ -117,7 +117,7 @@ public final class OwnerSocket implements Closeable {
     private static void letEveryUserConnect(Path socket) throws IOException {
         try {
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
-        } catch (UnsupportedOperationException | FileSystemException e) {
+        } catch (UnsupportedOperationException | FileSystemException _) {
             // The file system has no permissions, or a process that starts too has deleted the file.
         }
     }
@@ -163,12 +163,12 @@ public final class OwnerSocket implements Closeable {
             channel.configureBlocking(false);
             channel.connect(UnixDomainSocketAddress.of(socket));
             return Probe.LISTENS;
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return Probe.ENDED;
-        } catch (BindException e) {
+        } catch (BindException _) {
             // The JDK reports EACCES in this way.
             return Probe.NOT_PERMITTED;
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             // The queue of a process is full, the file was deleted meanwhile, or a copy has made it a regular file.
             return Files.exists(socket) && !Files.isRegularFile(socket) ? Probe.LISTENS : Probe.ENDED;
         }

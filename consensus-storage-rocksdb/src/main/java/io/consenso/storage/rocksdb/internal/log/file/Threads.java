@@ -13,7 +13,7 @@ public final class Threads {
             requestStop.run();
             try {
                 thread.join(10);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 isInterrupted = true;
             }
         }

@@ -31,7 +31,7 @@ public record Group(RocksLog log, SnapshotDirectory snapshots) {
     public long snapshotBytes() {
         try {
             return snapshots.latest().map(SnapshotStore.Stored::length).orElse(0L);
-        } catch (UncheckedIOException damaged) {
+        } catch (UncheckedIOException _) {
             return 0;
         }
     }

@@ -149,7 +149,7 @@ public final class GroupChange {
     static GroupChange decode(ByteBuffer record, Segment segment, long recordAt) throws DamagedRecordException {
         List<Entry> entries = new ArrayList<>();
         IntStream.Builder lengths = IntStream.builder();
-        GroupChange rest = read(record, (group, index, at, entry) -> {
+        GroupChange rest = read(record, (group, index, _, entry) -> {
             entries.add(EntryRecord.decodeWithoutPayload("number " + group, group, index, entry));
             lengths.add(entry.limit());
         });

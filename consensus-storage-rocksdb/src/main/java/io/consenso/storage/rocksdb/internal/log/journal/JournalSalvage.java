@@ -75,7 +75,7 @@ public final class JournalSalvage {
                     }
                 });
             }
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException _) {
             // A length or a count is damaged.
             return false;
         }

@@ -79,7 +79,7 @@ public record RecordChain(List<Link> links, List<Gap> gaps, long last) {
         NavigableMap<Long, List<Extent>> byIncarnation = new TreeMap<>();
         for (Extent extent : extents) {
             byIncarnation
-                    .computeIfAbsent(extent.incarnation(), key -> new ArrayList<>())
+                    .computeIfAbsent(extent.incarnation(), _ -> new ArrayList<>())
                     .add(extent);
         }
         PriorityQueue<Candidate> candidates =

@@ -38,7 +38,7 @@ final class SegmentFile implements Closeable {
             if (Files.getFileStore(path).getBlockSize() <= Blocks.BYTES) {
                 return FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, Platform.directIo());
             }
-        } catch (UnsupportedOperationException | IOException e) {
+        } catch (UnsupportedOperationException | IOException _) {
             // The file system refuses O_DIRECT, like tmpfs before Linux 6.6. After any other error, the next call fails
             // too.
         }
@@ -58,7 +58,7 @@ final class SegmentFile implements Closeable {
                 try {
                     writeOnce(blocks.duplicate(), at);
                     return;
-                } catch (ClosedByInterruptException e) {
+                } catch (ClosedByInterruptException _) {
                     isInterrupted |= Thread.interrupted();
                     channel = open();
                 }

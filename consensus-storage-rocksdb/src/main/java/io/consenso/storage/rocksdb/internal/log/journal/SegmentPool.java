@@ -243,7 +243,7 @@ public final class SegmentPool implements Closeable {
     private void prepareNext() {
         Runnable listener = onGrowth;
         if (listener != null) {
-            Future<?> unused = executor.submit(() -> {
+            Future<?> _ = executor.submit(() -> {
                 try {
                     prepare();
                 } catch (IOException | RuntimeException | OutOfMemoryError e) {
@@ -363,7 +363,7 @@ public final class SegmentPool implements Closeable {
         for (Segment segment : full.subList(0, full.size() - 1)) {
             run(() -> {
                 List<Segment> needed = needed();
-                if (needed.get(0) == segment) {
+                if (needed.getFirst() == segment) {
                     recycle(needed, Math.max(1, checkpoint.countUnused(needed)), Use.CLEANUP);
                     deleteFree(0);
                 }
@@ -492,7 +492,7 @@ public final class SegmentPool implements Closeable {
             while (true) {
                 try {
                     return result.get();
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     isInterrupted = true;
                 }
             }
@@ -522,7 +522,7 @@ public final class SegmentPool implements Closeable {
         while (!executor.isTerminated()) {
             try {
                 executor.awaitTermination(1, TimeUnit.MINUTES);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 isInterrupted = true;
             }
         }

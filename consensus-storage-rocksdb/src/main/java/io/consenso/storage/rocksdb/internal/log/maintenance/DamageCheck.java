@@ -118,7 +118,7 @@ public final class DamageCheck implements Closeable {
             if (!isClosed) {
                 LOG.warn("{}: the check for damage failed, and is repeated: {}", directory, failure.toString());
             }
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // Logging needs memory, too. The thread must go on, because nothing else repairs damage.
         }
     }
@@ -135,7 +135,7 @@ public final class DamageCheck implements Closeable {
             attempt(() -> group.snapshots().check(pace), failures);
         }
         if (!failures.isEmpty()) {
-            throw failures.get(0);
+            throw failures.getFirst();
         }
     }
 

@@ -83,7 +83,7 @@ public final class LogErasure {
                 DurableFiles.syncDirectory(tables);
                 return;
             } else if (System.nanoTime() - began > DELETION_WAIT.toNanos()) {
-                throw new IOException("RocksDB has not deleted " + unknown.get(0));
+                throw new IOException("RocksDB has not deleted " + unknown.getFirst());
             }
         }
     }

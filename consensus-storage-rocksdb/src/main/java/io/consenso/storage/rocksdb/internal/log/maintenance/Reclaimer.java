@@ -133,7 +133,7 @@ public final class Reclaimer implements Closeable {
             LockSupport.parkNanos(pauseNanos);
             try {
                 pauseNanos = isClosed ? 0 : lookAndChoosePause();
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 // Logging needs memory, too.
                 pauseNanos = PAUSE_NANOS;
             }

@@ -133,7 +133,7 @@ public final class RemainsReader {
     }
 
     private Found group(int number) {
-        return groups.computeIfAbsent(number, ignored -> new Found());
+        return groups.computeIfAbsent(number, _ -> new Found());
     }
 
     /** If this id is damaged too, no record of the journal matches it. */
@@ -269,7 +269,7 @@ public final class RemainsReader {
                 .findFirst()
                 .orElseThrow();
         return EntryRecord.decode(
-                "", change.group(), index, run.records(reader, "", index).get(0));
+                "", change.group(), index, run.records(reader, "", index).getFirst());
     }
 
     private void readSnapshots() throws IOException {

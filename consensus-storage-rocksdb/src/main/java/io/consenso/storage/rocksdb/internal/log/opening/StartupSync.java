@@ -56,7 +56,7 @@ final class StartupSync {
         syncFile(HighWaterMark.path(directory));
         DurableFiles.syncDirectory(directory);
         syncAncestors(directory);
-        if (fill(segments, journal, () -> freeBytes(segments.get(0).path()))) {
+        if (fill(segments, journal, () -> freeBytes(segments.getFirst().path()))) {
             mark.allowStamp();
         }
     }
@@ -82,7 +82,7 @@ final class StartupSync {
     private static void syncFile(Path file) throws IOException {
         try {
             DurableFiles.syncFile(file);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             LOG.debug("RocksDB has deleted {} meanwhile", file);
         }
     }

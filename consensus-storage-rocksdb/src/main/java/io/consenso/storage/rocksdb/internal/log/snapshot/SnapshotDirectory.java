@@ -259,7 +259,7 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
     private long fetchedIndex(Path part) {
         try (RandomAccessFile file = new RandomAccessFile(part.toFile(), "r")) {
             return SnapshotFile.readHeader(owner, part, file).meta().index();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A crash usually truncated the file. The fetch cannot be continued.
             return 0;
         }
@@ -282,8 +282,8 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
     @Override
     @SuppressWarnings("try") // javac warns about resources that their try block does not use
     public synchronized void close() throws IOException {
-        try (SnapshotWriter first = creating;
-                SnapshotWriter second = fetching) {
+        try (SnapshotWriter _ = creating;
+                SnapshotWriter _ = fetching) {
             // Both are closed, even if one of them fails to close.
         } finally {
             isClosed = true;

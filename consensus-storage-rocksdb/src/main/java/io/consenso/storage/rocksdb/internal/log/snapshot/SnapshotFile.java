@@ -192,7 +192,7 @@ public record SnapshotFile(Path path, Stored stored, long contentAt) {
     private static void readFully(Path path, RandomAccessFile file, byte[] target) throws IOException {
         try {
             file.readFully(target);
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw damaged(path, "it is too short");
         }
     }

@@ -83,7 +83,7 @@ final class SnapshotWriter implements Writing {
         SnapshotFile.Header header;
         try {
             header = SnapshotFile.readHeader(directory.owner(), path, file);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The file is new, or a crash truncated it.
             file.seek(0);
             return false;

@@ -165,7 +165,7 @@ public final class LogDatabase implements AutoCloseable {
 
     private void replace(Mode wanted, Path path) throws RocksDBException, IOException {
         RocksDB other;
-        try (Shared ignored = enter()) {
+        try (Shared _ = enter()) {
             options.setCreateIfMissing(false).setErrorIfExists(false);
             other = openInstance(wanted, path);
         }
@@ -238,7 +238,7 @@ public final class LogDatabase implements AutoCloseable {
             makeWritable();
             Mode working = mode;
             mode = Mode.FAILED;
-            try (Shared ignored = enter()) {
+            try (Shared _ = enter()) {
                 db.write(writes, batch);
                 db.flush(flush);
             }
@@ -256,7 +256,7 @@ public final class LogDatabase implements AutoCloseable {
             replace(Mode.WRITING);
         }
         if (mode == Mode.WRITING && mayCompact && newTables() + 1 >= TABLES_BEFORE_COMPACTION) {
-            try (Shared ignored = enter()) {
+            try (Shared _ = enter()) {
                 mode = Mode.FAILED;
                 db.enableAutoCompaction(List.of(db.getDefaultColumnFamily()));
                 mode = Mode.COMPACTING;
@@ -266,7 +266,7 @@ public final class LogDatabase implements AutoCloseable {
 
     /** Returns the number of tables that no compaction has merged yet. */
     public int newTables() throws IOException {
-        try (Shared ignored = enter()) {
+        try (Shared _ = enter()) {
             return Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
         } catch (RocksDBException e) {
             throw new IOException("measuring RocksDB failed: " + e.getMessage(), e);
@@ -294,7 +294,7 @@ public final class LogDatabase implements AutoCloseable {
 
     /** Rewrites all tables without the deleted keys. Needs space for the other keys. Call this after a write. */
     public void compact() throws IOException {
-        try (Shared ignored = enter()) {
+        try (Shared _ = enter()) {
             if (!compactions.run(
                     db, db.getDefaultColumnFamily(), null, null, BottommostLevelCompaction.kForceOptimized)) {
                 throw new IOException("the compaction of RocksDB was cancelled");
@@ -356,7 +356,7 @@ public final class LogDatabase implements AutoCloseable {
             return;
         }
         lifecycle.writeLock().lock();
-        try (Shared ignored = enter()) {
+        try (Shared _ = enter()) {
             closed = true;
             db.close();
             try {
@@ -377,7 +377,7 @@ public final class LogDatabase implements AutoCloseable {
 
     /** Returns the files of the tables. */
     public List<Path> tables() throws IOException {
-        try (Shared ignored = enter()) {
+        try (Shared _ = enter()) {
             return db.getLiveFilesMetaData().stream()
                     .map(table -> directory.resolve(table.fileName().replace("/", "")))
                     .toList();
@@ -386,7 +386,7 @@ public final class LogDatabase implements AutoCloseable {
 
     /** Returns the size of all tables, in bytes. */
     public long bytes() throws IOException {
-        try (Shared ignored = enter()) {
+        try (Shared _ = enter()) {
             return db.getLongProperty("rocksdb.live-sst-files-size");
         } catch (RocksDBException e) {
             throw new IOException("measuring RocksDB failed: " + e.getMessage(), e);
@@ -395,7 +395,7 @@ public final class LogDatabase implements AutoCloseable {
 
     /** Returns about how many bytes of the tables have keys in this range, also deleted ones. */
     public long bytes(byte[] from, byte[] toExclusive) throws IOException {
-        try (Shared ignored = enter();
+        try (Shared _ = enter();
                 Slice start = new Slice(from);
                 Slice limit = new Slice(toExclusive)) {
             return db.getApproximateSizes(List.of(new Range(start, limit)), SizeApproximationFlag.INCLUDE_FILES)[0];
@@ -403,7 +403,7 @@ public final class LogDatabase implements AutoCloseable {
     }
 
     public byte @Nullable [] get(byte[] key) throws IOException {
-        try (Shared ignored = enter()) {
+        try (Shared _ = enter()) {
             return db.get(reads, key);
         } catch (RocksDBException e) {
             throw new IOException("reading the log failed: " + e.getMessage(), e);
@@ -443,7 +443,7 @@ public final class LogDatabase implements AutoCloseable {
             // Compactions were stopped since the write. The next one deletes the keys.
             return;
         }
-        try (Shared ignored = enter()) {
+        try (Shared _ = enter()) {
             db.deleteFilesInRanges(db.getDefaultColumnFamily(), List.of(from, toExclusive), false);
         } catch (RocksDBException e) {
             throw new IOException("deleting table files failed: " + e.getMessage(), e);

@@ -76,7 +76,7 @@ record LogMove(
         List<byte[]> records = new ArrayList<>();
         try {
             records.addAll(run.records(reader, log.group(), run.first()));
-        } catch (DamagedRecordException e) {
+        } catch (DamagedRecordException _) {
             // All entries are lost.
         }
         int lost = Math.toIntExact(run.last() - run.first() + 1) - records.size();

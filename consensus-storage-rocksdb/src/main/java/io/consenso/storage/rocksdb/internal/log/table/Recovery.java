@@ -89,7 +89,7 @@ public final class Recovery {
      */
     private void check(List<Extent> all, RecordChain chain, long acknowledged) throws UnusableStorageException {
         if (!chain.gaps().isEmpty()) {
-            RecordChain.Gap gap = chain.gaps().get(0);
+            RecordChain.Gap gap = chain.gaps().getFirst();
             throw Refusals.damaged(
                     directory, "its journal has lost the records from " + gap.first() + " to " + gap.last());
         }

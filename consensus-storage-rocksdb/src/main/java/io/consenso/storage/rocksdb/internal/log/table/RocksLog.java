@@ -184,10 +184,10 @@ public final class RocksLog implements Log, GroupChange.Target {
     @Override
     @SuppressWarnings("try") // javac warns about a resource that its try block does not use
     public List<Entry> entries(long from, long toExclusive, long bytesMax) {
-        try (LogDatabase.Shared open = database.enter()) {
+        try (LogDatabase.Shared _ = database.enter()) {
             try {
                 return new Reading(state.get(), toExclusive, bytesMax).from(from);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The log may have changed meanwhile. So read again while it cannot change. If an entry is still not
                 // as expected, it is damaged.
                 synchronized (changing) {

@@ -32,10 +32,8 @@ final class StoredEntries {
         Attempt with(long truncation, List<JournalRun> runs) {
             return new Attempt(
                     Math.min(truncatedFrom, truncation),
-                    runs.isEmpty() ? first : Math.min(first, runs.get(0).first()),
-                    runs.isEmpty()
-                            ? last
-                            : Math.max(last, runs.get(runs.size() - 1).last()));
+                    runs.isEmpty() ? first : Math.min(first, runs.getFirst().first()),
+                    runs.isEmpty() ? last : Math.max(last, runs.getLast().last()));
         }
     }
 

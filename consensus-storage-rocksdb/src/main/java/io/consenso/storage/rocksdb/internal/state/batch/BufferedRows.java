@@ -85,7 +85,7 @@ final class BufferedRows {
     }
 
     private int commonPrefixLength() {
-        byte[] first = rows.get(0).key;
+        byte[] first = rows.getFirst().key;
         int common = first.length;
         for (Row row : rows) {
             int mismatch = Arrays.mismatch(first, row.key);

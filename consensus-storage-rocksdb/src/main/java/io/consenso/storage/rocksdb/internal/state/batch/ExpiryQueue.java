@@ -39,7 +39,7 @@ final class ExpiryQueue {
     /** Finds the first row. Call it after the rows were replaced. */
     void load() {
         firstMillis = Long.MIN_VALUE;
-        removeExpired(Long.MIN_VALUE, 0, key -> {});
+        removeExpired(Long.MIN_VALUE, 0, _ -> {});
     }
 
     boolean isEmpty() {

@@ -136,7 +136,7 @@ public final class IndexedBatch {
 
     /** Returns the writes after the save point. See {@link #isDeletion}. */
     public NavigableMap<byte[], byte[]> unsaved(String family) {
-        return unsaved.computeIfAbsent(family, name -> new TreeMap<>(Arrays::compareUnsigned));
+        return unsaved.computeIfAbsent(family, _ -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
     /** Returns false if a rejection of the command would not change this family. */
@@ -194,7 +194,7 @@ public final class IndexedBatch {
 
     /** Deletes the keys of a range that were written before the save point. Uncounted, like {@link #putUncounted}. */
     public void deleteSaved(String family, KeyRange range) {
-        deleted.computeIfAbsent(family, name -> new TombstoneRanges()).add(range, 0, List.of());
+        deleted.computeIfAbsent(family, _ -> new TombstoneRanges()).add(range, 0, List.of());
     }
 
     /**
@@ -251,7 +251,7 @@ public final class IndexedBatch {
     private void save(String family) {
         unsaved(family).forEach((key, value) -> {
             var row = new Row(key, isDeletion(value) ? null : value);
-            saved.computeIfAbsent(family, name -> new BufferedRows()).add(row);
+            saved.computeIfAbsent(family, _ -> new BufferedRows()).add(row);
             savedBytes += row.heapBytes();
             hasDeletions |= isDeletion(value);
         });
@@ -265,7 +265,7 @@ public final class IndexedBatch {
     /** Undoes the writes after the save point. */
     public void rollBack() {
         while (!written.isEmpty()) {
-            unsaved(written.remove(written.size() - 1)).clear();
+            unsaved(written.removeLast()).clear();
         }
         if (!deleted.isEmpty()) {
             deleted.clear();

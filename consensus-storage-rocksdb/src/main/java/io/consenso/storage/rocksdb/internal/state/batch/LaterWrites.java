@@ -20,7 +20,7 @@ public final class LaterWrites {
     /** Returns a filter that passes the keys of a table that have not been written since this call. */
     public Predicate<byte[]> unwrittenFromNow(String table) {
         NavigableMap<byte[], Long> ofTable =
-                lastWrites.computeIfAbsent(table, name -> new TreeMap<>(Arrays::compareUnsigned));
+                lastWrites.computeIfAbsent(table, _ -> new TreeMap<>(Arrays::compareUnsigned));
         long before = writes;
         return key -> ofTable.getOrDefault(key, 0L) <= before;
     }

@@ -243,7 +243,7 @@ public final class SharedSpace {
         List<Database> busy = new ArrayList<>(databases);
         while (!busy.isEmpty() && !databases.isEmpty()) {
             if (admitsManualCompaction()) {
-                Database next = busy.remove(0);
+                Database next = busy.removeFirst();
                 if (next.sweep()) {
                     busy.add(next);
                 }

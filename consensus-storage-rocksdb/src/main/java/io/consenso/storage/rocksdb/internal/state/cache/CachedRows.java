@@ -84,7 +84,7 @@ public final class CachedRows {
     }
 
     private long tableOf(ColumnFamilyHandle family) {
-        return tables.computeIfAbsent(family.getID(), id -> cache.newTable());
+        return tables.computeIfAbsent(family.getID(), _ -> cache.newTable());
     }
 
     /**

@@ -171,7 +171,7 @@ final class DatabaseSpace implements SharedSpace.Database {
 
     @Override
     public void abortCompactions() {
-        call(handles -> abortAndResume(), false);
+        call(_ -> abortAndResume(), false);
     }
 
     private boolean abortAndResume() {

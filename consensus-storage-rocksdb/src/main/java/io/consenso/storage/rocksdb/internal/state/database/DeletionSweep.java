@@ -115,7 +115,7 @@ final class DeletionSweep {
     /** Returns the last key of the next file in the last level, or null if there is no such file. */
     private byte @Nullable [] endOfStep(ColumnFamilyHandle family, byte @Nullable [] from) {
         List<LevelMetaData> levels = db.getColumnFamilyMetaData(family).levels();
-        return levels.get(levels.size() - 1).files().stream()
+        return levels.getLast().files().stream()
                 .map(SstFileMetaData::largestKey)
                 .filter(key -> from == null || Arrays.compareUnsigned(key, from) >= 0)
                 .min(Arrays::compareUnsigned)

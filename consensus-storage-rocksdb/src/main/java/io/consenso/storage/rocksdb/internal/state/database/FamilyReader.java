@@ -222,7 +222,7 @@ final class FamilyReader {
             if (parts.isEmpty()) {
                 continue;
             }
-            TombstoneRanges.Range upper = parts.get(parts.size() - 1);
+            TombstoneRanges.Range upper = parts.getLast();
             if (testsBursts
                     && i + BURST_ROWS <= written.size()
                     && upper.keys().contains(written.get(i + BURST_ROWS - 1).key)) {

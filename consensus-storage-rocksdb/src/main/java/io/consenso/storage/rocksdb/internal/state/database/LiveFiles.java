@@ -47,7 +47,7 @@ public final class LiveFiles {
     private static void link(Path file, Path link) throws IOException {
         try {
             Files.createLink(link, file);
-        } catch (UnsupportedOperationException | FileSystemException e) {
+        } catch (UnsupportedOperationException | FileSystemException _) {
             // Some file systems have no hard links. Any other cause also fails the copy.
             Files.copy(file, link);
         }

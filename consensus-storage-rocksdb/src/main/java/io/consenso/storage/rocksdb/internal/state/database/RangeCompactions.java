@@ -165,7 +165,7 @@ final class RangeCompactions {
             }
             try {
                 wait(POLL_MILLIS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 break;
             }
@@ -186,7 +186,7 @@ final class RangeCompactions {
         while (running != null && running.isAlive()) {
             try {
                 running.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 wasInterrupted = true;
             }
         }

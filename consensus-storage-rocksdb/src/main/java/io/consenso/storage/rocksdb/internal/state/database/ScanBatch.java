@@ -127,11 +127,13 @@ record ScanBatch(List<Map.Entry<byte[], byte[]>> rows, End end) {
 
     /** Returns the keys of the range that lie before the first row. */
     KeyRange emptyStart(KeyRange range) {
-        return rows.isEmpty() ? range : range.before(KeyRange.only(rows.get(0).getKey()));
+        return rows.isEmpty()
+                ? range
+                : range.before(KeyRange.only(rows.getFirst().getKey()));
     }
 
     /** Returns the keys of the range that lie after the last row. */
     KeyRange rest(KeyRange range) {
-        return rows.isEmpty() ? range : range.after(rows.get(rows.size() - 1).getKey());
+        return rows.isEmpty() ? range : range.after(rows.getLast().getKey());
     }
 }

@@ -180,7 +180,7 @@ final class SharedDatabase implements MetricSource {
             if (!writing.tryLock() && !writing.tryLock(WRITE_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 return false;
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -66,8 +66,8 @@ final class SmallFiles {
             for (List<Cluster> run :
                     runs(clusters(stored), Math.min(SMALL_BYTES_MAX, tuned.targetFileSizeBase() / 4))) {
                 if (budget.allows(Use.MANUAL_COMPACTION, ROOM_PARTS * bytes(run))) {
-                    byte[] last = run.get(run.size() - 1).lastKey;
-                    compactions.run(db, family, run.get(0).firstKey, last, BottommostLevelCompaction.kForce);
+                    byte[] last = run.getLast().lastKey;
+                    compactions.run(db, family, run.getFirst().firstKey, last, BottommostLevelCompaction.kForce);
                 }
             }
         }

@@ -60,7 +60,7 @@ final class StoredRanges {
     }
 
     FamilyReader readerOf(ColumnFamilyHandle family) {
-        return readers.computeIfAbsent(family.getID(), id -> new FamilyReader(db, family, latest, snapshots));
+        return readers.computeIfAbsent(family.getID(), _ -> new FamilyReader(db, family, latest, snapshots));
     }
 
     /** Writes a range tombstone, in a time that does not depend on the rows below it. */
@@ -148,7 +148,7 @@ final class StoredRanges {
         KeyRange top = range.from(high).descending();
         List<Map.Entry<byte[], byte[]>> last =
                 ScanBatch.read(db, family, latest, top, 1, false).rows();
-        return KeyRange.successor(last.isEmpty() ? top.lower : last.get(0).getKey());
+        return KeyRange.successor(last.isEmpty() ? top.lower : last.getFirst().getKey());
     }
 
     /**

@@ -64,7 +64,7 @@ public final class Encodings {
             List<String> field = own.get(i);
             int position = storedNames.indexOf(field.get(1));
             int shared = Math.min(field.size(), other.get(i).size());
-            return field.get(0).equals(other.get(i).get(0))
+            return field.get(0).equals(other.get(i).getFirst())
                     && (position < 0 || position == i)
                     && field.subList(2, shared).equals(other.get(i).subList(2, shared));
         });

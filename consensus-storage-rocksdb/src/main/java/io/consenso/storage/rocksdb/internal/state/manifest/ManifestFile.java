@@ -22,7 +22,7 @@ public final class ManifestFile {
     public static StateManifest read(Path directory) throws IOException {
         try (InputStream in = Files.newInputStream(directory.resolve(NAME))) {
             return StateManifest.parseFrom(in);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return StateManifest.getDefaultInstance();
         }
     }

@@ -111,7 +111,7 @@ public final class TombstoneRanges {
             return;
         }
         if (!merged.isEmpty()) {
-            Range last = merged.get(merged.size() - 1);
+            Range last = merged.getLast();
             long older = Math.min(last.since(), next.since());
             long newer = Math.max(last.since(), next.since());
             if (readers.isEmpty() || readers.stream().noneMatch(reader -> reader >= older && reader < newer)) {

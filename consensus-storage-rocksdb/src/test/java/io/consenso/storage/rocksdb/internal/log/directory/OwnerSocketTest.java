@@ -29,7 +29,7 @@ final class OwnerSocketTest {
     /** Connects more often than the socket's queue allows. */
     @Test
     void refusesEveryOtherUntilItIsClosed() throws IOException {
-        try (OwnerSocket owner = OwnerSocket.open(root)) {
+        try (OwnerSocket _ = OwnerSocket.open(root)) {
             for (int i = 0; i < 200; i++) {
                 assertThatThrownBy(() -> OwnerSocket.open(root)).isInstanceOf(UnusableStorageException.class);
             }
@@ -42,7 +42,7 @@ final class OwnerSocketTest {
     @Test
     void worksWhereThePathIsTooLongForAnAddress() throws IOException {
         Path directory = Files.createDirectories(root.resolve("x".repeat(100)).resolve("y".repeat(100)));
-        try (OwnerSocket owner = OwnerSocket.open(directory)) {
+        try (OwnerSocket _ = OwnerSocket.open(directory)) {
             assertThatThrownBy(() -> OwnerSocket.open(directory))
                     .isInstanceOf(UnusableStorageException.class)
                     .hasMessageContaining(directory.toString());
@@ -96,7 +96,7 @@ final class OwnerSocketTest {
     private List<OwnerSocket> attempt() {
         try {
             return List.of(OwnerSocket.open(root));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

@@ -81,7 +81,7 @@ final class JournalIndexTest {
     void keepsTheLargestValuesOfARun() {
         long last = Long.MAX_VALUE - 1;
         JournalRun run = new JournalRun(
-                last - JournalRun.ENTRIES_MAX + 1, last, SEGMENTS.get(0), Long.MAX_VALUE, Integer.MAX_VALUE, 0);
+                last - JournalRun.ENTRIES_MAX + 1, last, SEGMENTS.getFirst(), Long.MAX_VALUE, Integer.MAX_VALUE, 0);
         index.put(run);
         assertThat(index.at(last)).isEqualTo(run);
         index.remove(0, last - 1);

@@ -137,7 +137,7 @@ final class JournalSalvageTest {
                     Optional.of(Bytes.ofUtf8("vote")), OptionalLong.of(5), entries, Optional.of(new LogPosition(2, 1)));
             GroupChange written = new GroupChange(group, Bytes.ofUtf8("g" + group), batch);
             written.encode(buffer, segment, 0, new EntryRecord.Writer());
-            int end = (int) written.runs().get(0).at();
+            int end = (int) written.runs().getFirst().at();
             for (Entry entry : entries) {
                 int start = end + JournalRun.PREFIX;
                 end = start + EntryRecord.HEADER + entry.payload().length();

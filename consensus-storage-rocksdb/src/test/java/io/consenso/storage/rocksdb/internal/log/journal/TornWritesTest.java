@@ -106,7 +106,7 @@ final class TornWritesTest {
 
     @Test
     void aWriteThatArrivesAfterTheNextStartStaysDropped() throws IOException {
-        InterruptedWrite write = tear(open(), "one", block -> false);
+        InterruptedWrite write = tear(open(), "one", _ -> false);
         open().close();
         DiskImage disk = DiskImage.of(directory);
         assertThat(write.arrive(disk)).isTrue();
@@ -116,7 +116,7 @@ final class TornWritesTest {
 
     @Test
     void aDroppedWriteDoesNotStandInForADamagedOne() throws IOException {
-        InterruptedWrite dropped = tear(open(), "one", block -> false);
+        InterruptedWrite dropped = tear(open(), "one", _ -> false);
         try (RocksStorage storage = open()) {
             Writes.write(storage, Writes.vote("acknowledged"));
         }
@@ -130,7 +130,7 @@ final class TornWritesTest {
 
     @Test
     void theIncarnationOfATornStartIsNotUsedAgain() throws IOException {
-        tear(open(), "one", block -> true);
+        tear(open(), "one", _ -> true);
         DiskImage disk = DiskImage.of(directory);
         long torn;
         try (RocksStorage storage = open()) {

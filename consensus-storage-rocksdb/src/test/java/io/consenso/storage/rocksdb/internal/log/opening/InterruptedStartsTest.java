@@ -154,7 +154,8 @@ final class InterruptedStartsTest {
                     return disk;
                 }
                 if (interrupted.isEmpty()
-                        || interrupted.get(0).index() <= acknowledged.group("b").last()
+                        || interrupted.getFirst().index()
+                                <= acknowledged.group("b").last()
                         || random.nextInt(8) == 0) {
                     interrupted = entries("b", 5000 + random.nextInt(random.nextInt(8) == 0 ? 40_000 : 25_000));
                 }
@@ -170,7 +171,7 @@ final class InterruptedStartsTest {
             InterruptedWrite write = InterruptedWrite.between(disk, DiskImage.of(directory));
             int how = isOnlyTorn ? 0 : random.nextInt(4);
             boolean isCached = how == 2;
-            IntPredicate kept = isCached ? block -> true : blocks();
+            IntPredicate kept = isCached ? _ -> true : blocks();
             write.keep(disk, kept);
             if (isCached) {
                 cached.add(write);

@@ -58,7 +58,7 @@ final class SnapshotSpaceTest {
     private long used() {
         try (Stream<Path> files = Files.list(directory())) {
             return files.mapToLong(file -> file.toFile().length()).sum();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }

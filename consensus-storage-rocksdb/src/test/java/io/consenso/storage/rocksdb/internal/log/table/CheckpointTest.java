@@ -70,7 +70,7 @@ final class CheckpointTest {
                 }
             }
         }
-        assertThat(new CrashImage(root).records().get(0).sequence()).isGreaterThan(1000);
+        assertThat(new CrashImage(root).records().getFirst().sequence()).isGreaterThan(1000);
     }
 
     private static Log.Batch change(Random random, StoredModel.Group group, long epoch) {

@@ -49,7 +49,7 @@ final class StoredEntriesTest {
             journal.headSet(state.floor().index(), true).clear();
 
             List<JournalRun> runs = journal.stream()
-                    .filter(any -> random.nextBoolean())
+                    .filter(_ -> random.nextBoolean())
                     .map(at -> new JournalRun(at, at, SEGMENT, 0, 1, 0))
                     .toList();
             Optional<LogMove> move = stored.move(new RocksLog("g", 1, null, stored), state, runs, false);

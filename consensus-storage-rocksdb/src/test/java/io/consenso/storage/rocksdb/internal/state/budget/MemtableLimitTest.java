@@ -79,7 +79,7 @@ class MemtableLimitTest {
 
     @Test
     void aStalledDatabaseStopsNoOther() {
-        Fake stalled = written(1, 30_000).get(0);
+        Fake stalled = written(1, 30_000).getFirst();
         stalled.isStalled = true;
         List<Fake> others = written(4, 10_000);
 

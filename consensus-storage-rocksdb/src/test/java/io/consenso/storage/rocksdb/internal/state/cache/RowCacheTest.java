@@ -238,7 +238,7 @@ class RowCacheTest {
             if (distance < 1_000) {
                 read(first + distance);
             }
-        } catch (StackOverflowError expected) {
+        } catch (StackOverflowError _) {
             // The next caller has a little more room.
         }
         return distance;
@@ -276,7 +276,7 @@ class RowCacheTest {
 
     private static void count(RowCacheStatistics statistics, int hitsPerMiss, boolean areAvoidable) {
         for (int miss = 1; miss <= 32_768; miss++) {
-            IntStream.range(0, hitsPerMiss).forEach(hit -> statistics.hit());
+            IntStream.range(0, hitsPerMiss).forEach(_ -> statistics.hit());
             statistics.miss(areAvoidable && miss % RowCache.SAMPLING == 0);
         }
     }

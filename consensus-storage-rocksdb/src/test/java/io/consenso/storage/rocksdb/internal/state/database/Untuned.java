@@ -11,7 +11,7 @@ import org.rocksdb.DBOptions;
 /** Declares tables with the default options. Only those of the database can be changed. */
 record Untuned(Set<String> tables, Consumer<DBOptions> ofDatabase) implements Tuning {
     Untuned(Set<String> tables) {
-        this(tables, options -> {});
+        this(tables, _ -> {});
     }
 
     @Override

@@ -45,12 +45,12 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public MemoryLog log(String group) {
-        return logs.computeIfAbsent(group, name -> new MemoryLog());
+        return logs.computeIfAbsent(group, _ -> new MemoryLog());
     }
 
     @Override
     public SnapshotStore snapshots(String group) {
-        return snapshots.computeIfAbsent(group, name -> new MemorySnapshots());
+        return snapshots.computeIfAbsent(group, _ -> new MemorySnapshots());
     }
 
     @Override
@@ -61,7 +61,7 @@ public final class MemoryStorage implements Storage {
     @Override
     public Optional<Path> stateDirectory(String group) {
         return Optional.of(directories.computeIfAbsent(
-                group, name -> Path.of(System.getProperty("java.io.tmpdir"), "consenso-" + UUID.randomUUID())));
+                group, _ -> Path.of(System.getProperty("java.io.tmpdir"), "consenso-" + UUID.randomUUID())));
     }
 
     @Override

@@ -45,10 +45,10 @@ public final class Shutdown {
         for (Partitions set : sets) {
             CompletableFuture<Void> drained = closeApart(() -> isDrained.compareAndSet(false, drain(set)));
             drains.add(drained);
-            closings.add(drained.thenCompose(done -> closeApart(set)));
+            closings.add(drained.thenCompose(_ -> closeApart(set)));
         }
         CompletableFuture<?> closed = CompletableFuture.allOf(closings.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(done -> closeApart(shared));
+                .thenCompose(_ -> closeApart(shared));
         drains.forEach(drained -> Host.system().awaitUninterruptibly(drained, Long.MAX_VALUE));
         Host.system()
                 .awaitUninterruptibly(
