@@ -103,17 +103,15 @@ final class ScriptedProcess {
 
     private void runSteps(int steps) throws IOException {
         for (int number = 1; number <= steps; number++) {
-            StorageScript.Step step = script.step(number, model);
-            if (step instanceof StorageScript.Write write) {
-                if (!write(number, write)) {
-                    return;
+            switch (script.step(number, model)) {
+                case StorageScript.Write write -> {
+                    if (!write(number, write)) {
+                        return;
+                    }
                 }
-            } else if (step instanceof StorageScript.Snapshot snapshot) {
-                snapshot(number, snapshot);
-            } else if (step instanceof StorageScript.Read) {
-                read(number);
-            } else {
-                reopen(number);
+                case StorageScript.Snapshot snapshot -> snapshot(number, snapshot);
+                case StorageScript.Read _ -> read(number);
+                case StorageScript.Reopen _ -> reopen(number);
             }
         }
     }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
@@ -99,7 +100,10 @@ final class LocalGroup implements UpCluster {
                     .changeMembership(current.withVoter(PeerId.of(id), nodes.peerAddress(node)))
                     .get();
         } catch (ExecutionException e) {
-            throw new IOException(id + " was not added: " + e.getCause().getMessage(), e);
+            throw new IOException(
+                    id + " was not added: "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
         }
     }
 

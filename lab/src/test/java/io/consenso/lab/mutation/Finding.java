@@ -13,14 +13,13 @@ final class Finding {
 
     static String of(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
-        if (failure instanceof InvariantViolation) {
-            return of("the engine's own check", message);
-        } else if (failure instanceof SimulationFailure) {
-            return of("a replica does not start", message);
-        } else if (failure instanceof AssertionError) {
-            return message.startsWith("[") || message.isBlank() ? of("progress", message) : of("", message);
-        }
-        return of(failure.getClass().getSimpleName(), message);
+        return switch (failure) {
+            case InvariantViolation _ -> of("the engine's own check", message);
+            case SimulationFailure _ -> of("a replica does not start", message);
+            case AssertionError _ ->
+                message.startsWith("[") || message.isBlank() ? of("progress", message) : of("", message);
+            default -> of(failure.getClass().getSimpleName(), message);
+        };
     }
 
     static String of(String check, String message) {

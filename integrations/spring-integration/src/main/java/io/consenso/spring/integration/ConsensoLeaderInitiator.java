@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -60,7 +61,7 @@ public final class ConsensoLeaderInitiator implements SmartLifecycle, Disposable
 
     /** Creates an initiator for an application that only listens to the events of this role. */
     public ConsensoLeaderInitiator(Coordination coordination, String role) {
-        this(coordination, new DefaultCandidate(null, validRole(role)));
+        this(coordination, new DefaultCandidate(UUID.randomUUID().toString(), validRole(role)));
     }
 
     /**

@@ -254,14 +254,11 @@ final class RandomRequests {
 
     static RequestOp operation(Message request) {
         RequestOp.Builder operation = RequestOp.newBuilder();
-        if (request instanceof RangeRequest range) {
-            operation.setRequestRange(range);
-        } else if (request instanceof PutRequest put) {
-            operation.setRequestPut(put);
-        } else if (request instanceof DeleteRangeRequest delete) {
-            operation.setRequestDeleteRange(delete);
-        } else {
-            operation.setRequestTxn((TxnRequest) request);
+        switch (request) {
+            case RangeRequest range -> operation.setRequestRange(range);
+            case PutRequest put -> operation.setRequestPut(put);
+            case DeleteRangeRequest delete -> operation.setRequestDeleteRange(delete);
+            default -> operation.setRequestTxn((TxnRequest) request);
         }
         return operation.build();
     }

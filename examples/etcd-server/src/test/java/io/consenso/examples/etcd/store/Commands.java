@@ -55,14 +55,12 @@ final class Commands {
     static TxnRequest transaction(List<? extends Message> requests) {
         TxnRequest.Builder transaction = TxnRequest.newBuilder();
         for (Message request : requests) {
-            if (request instanceof PutRequest put) {
-                transaction.addSuccessBuilder().setRequestPut(put);
-            } else if (request instanceof DeleteRangeRequest delete) {
-                transaction.addSuccessBuilder().setRequestDeleteRange(delete);
-            } else if (request instanceof RangeRequest range) {
-                transaction.addSuccessBuilder().setRequestRange(range);
-            } else {
-                transaction.addSuccessBuilder().setRequestTxn((TxnRequest) request);
+            switch (request) {
+                case PutRequest put -> transaction.addSuccessBuilder().setRequestPut(put);
+                case DeleteRangeRequest delete ->
+                    transaction.addSuccessBuilder().setRequestDeleteRange(delete);
+                case RangeRequest range -> transaction.addSuccessBuilder().setRequestRange(range);
+                default -> transaction.addSuccessBuilder().setRequestTxn((TxnRequest) request);
             }
         }
         return transaction.build();

@@ -37,25 +37,26 @@ final class Model {
     List<Long> apply(Message command) {
         int before = events.size();
         List<Long> deleted = new ArrayList<>();
-        if (command instanceof TxnRequest transaction) {
-            Map<ByteString, KeyValue> old = new HashMap<>(keys);
-            for (RequestOp operation : transaction.getSuccessList()) {
-                if (operation.hasRequestPut()) {
-                    put(operation.getRequestPut(), old);
-                } else if (operation.hasRequestTxn()) {
-                    operation.getRequestTxn().getSuccessList().forEach(nested -> put(nested.getRequestPut(), old));
-                } else {
-                    DeleteRangeRequest range = operation.getRequestDeleteRange();
-                    deleted.add(delete(key -> covers(range, key.getKey()), old));
+        switch (command) {
+            case TxnRequest transaction -> {
+                Map<ByteString, KeyValue> old = new HashMap<>(keys);
+                for (RequestOp operation : transaction.getSuccessList()) {
+                    if (operation.hasRequestPut()) {
+                        put(operation.getRequestPut(), old);
+                    } else if (operation.hasRequestTxn()) {
+                        operation.getRequestTxn().getSuccessList().forEach(nested -> put(nested.getRequestPut(), old));
+                    } else {
+                        DeleteRangeRequest range = operation.getRequestDeleteRange();
+                        deleted.add(delete(key -> covers(range, key.getKey()), old));
+                    }
                 }
             }
-        } else if (command instanceof LeaseGrantRequest grant) {
-            leases.add(grant.getID());
-        } else if (command instanceof LeaseRevokeRequest revocation) {
-            leases.remove(revocation.getID());
-            delete(key -> key.getLease() == revocation.getID(), new HashMap<>(keys));
-        } else {
-            compacted = ((CompactionRequest) command).getRevision();
+            case LeaseGrantRequest grant -> leases.add(grant.getID());
+            case LeaseRevokeRequest revocation -> {
+                leases.remove(revocation.getID());
+                delete(key -> key.getLease() == revocation.getID(), new HashMap<>(keys));
+            }
+            default -> compacted = ((CompactionRequest) command).getRevision();
         }
         revision += events.size() > before ? 1 : 0;
         return deleted;

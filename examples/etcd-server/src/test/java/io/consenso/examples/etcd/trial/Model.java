@@ -142,24 +142,22 @@ final class Model {
     }
 
     private String refusal(Message request, State then) {
-        if (request instanceof RangeRequest range && range.getRevision() > 0) {
-            return refusal(range.getRevision(), then.compacted, then.revision);
-        } else if (request instanceof CompactionRequest compaction) {
-            return refusal(compaction.getRevision(), then.compacted + 1, then.revision);
-        } else if (request instanceof PutRequest put && put.getLease() != 0) {
-            return leaseSeconds.containsKey(put.getLease()) ? "" : "LEASE_NOT_FOUND";
-        } else if (request instanceof LeaseRevokeRequest revocation) {
-            return leaseSeconds.containsKey(revocation.getID()) ? "" : "LEASE_NOT_FOUND";
-        } else if (request instanceof LeaseGrantRequest grant) {
-            return leaseSeconds.containsKey(grant.getID()) ? "LEASE_EXISTS" : "";
-        } else if (request instanceof TxnRequest txn) {
-            return branch(txn).stream()
-                    .map(operation -> refusal(operation, then))
-                    .filter(error -> !error.isEmpty())
-                    .findFirst()
-                    .orElse("");
-        }
-        return "";
+        return switch (request) {
+            case RangeRequest range
+            when range.getRevision() > 0 -> refusal(range.getRevision(), then.compacted, then.revision);
+            case CompactionRequest compaction -> refusal(compaction.getRevision(), then.compacted + 1, then.revision);
+            case PutRequest put
+            when put.getLease() != 0 -> leaseSeconds.containsKey(put.getLease()) ? "" : "LEASE_NOT_FOUND";
+            case LeaseRevokeRequest revocation -> leaseSeconds.containsKey(revocation.getID()) ? "" : "LEASE_NOT_FOUND";
+            case LeaseGrantRequest grant -> leaseSeconds.containsKey(grant.getID()) ? "LEASE_EXISTS" : "";
+            case TxnRequest txn ->
+                branch(txn).stream()
+                        .map(operation -> refusal(operation, then))
+                        .filter(error -> !error.isEmpty())
+                        .findFirst()
+                        .orElse("");
+            default -> "";
+        };
     }
 
     private static String refusal(long wanted, long min, long max) {

@@ -44,19 +44,19 @@ final class HeapSize {
 
     private void visit(Object object) {
         bytes += HEADER_BYTES;
-        if (object instanceof byte[] array) {
-            bytes += array.length;
-        } else if (object instanceof Object[] array) {
-            Arrays.stream(array).forEach(this::refer);
-        } else if (object instanceof Collection<?> collection) {
-            collection.forEach(this::refer);
-        } else if (object instanceof Map<?, ?> map) {
-            map.values().forEach(this::refer);
-        } else {
-            for (Class<?> type = object.getClass(); !type.getName().startsWith("java."); type = type.getSuperclass()) {
-                Arrays.stream(type.getDeclaredFields())
-                        .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                        .forEach(field -> visit(object, field));
+        switch (object) {
+            case byte[] array -> bytes += array.length;
+            case Object[] array -> Arrays.stream(array).forEach(this::refer);
+            case Collection<?> collection -> collection.forEach(this::refer);
+            case Map<?, ?> map -> map.values().forEach(this::refer);
+            default -> {
+                for (Class<?> type = object.getClass();
+                        !type.getName().startsWith("java.");
+                        type = type.getSuperclass()) {
+                    Arrays.stream(type.getDeclaredFields())
+                            .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                            .forEach(field -> visit(object, field));
+                }
             }
         }
     }

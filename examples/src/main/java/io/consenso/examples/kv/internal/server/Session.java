@@ -154,26 +154,26 @@ final class Session {
     }
 
     private Reply client(Request request) throws Refusal {
-        switch (request.upper(1)) {
+        return switch (request.upper(1)) {
             case "ID" -> {
                 requireSubcommand(request, 2);
-                return new Reply.Int(id);
+                yield new Reply.Int(id);
             }
             case "GETNAME" -> {
                 requireSubcommand(request, 2);
-                return name.isEmpty() ? Reply.Nil.NIL : new Reply.Bulk(name);
+                yield name.isEmpty() ? Reply.Nil.NIL : new Reply.Bulk(name);
             }
             case "SETNAME" -> {
                 requireSubcommand(request, 3);
                 name = validName(request.word(2));
-                return Reply.Status.OK;
+                yield Reply.Status.OK;
             }
             case "SETINFO" -> {
                 requireSubcommand(request, 4);
-                return setInfo(request);
+                yield setInfo(request);
             }
             default -> throw request.unknownSubcommand();
-        }
+        };
     }
 
     private static Bytes validName(Bytes wanted) throws Refusal {

@@ -239,7 +239,7 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
                 request.apply(client.admin()).get();
                 return true;
             } catch (ExecutionException e) {
-                print("  repeating %s: %s", what, e.getCause());
+                print("  repeating %s: %s", what, String.valueOf(e.getCause()));
                 return false;
             }
         });

@@ -27,15 +27,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the ids of groups and histories with upgrades, witnesses and former members. */
 class GroupIdentityLimitsTest extends HistoryTest {
-    /** Recovers n2 in version 1 of the library, and adds the others again. */
-    private void recoverInTheFirstVersion() {
-        form();
-        cluster.peers().forEach(cluster::crash);
-        recover(N2);
-        propose(N2, "recovered");
-        others(N2).forEach(cluster::joinWithEmptyDisk);
-        cluster.await(cluster.changeMembership(N2, now -> now.withVoter(N1, "").withVoter(N3, "")), SOON);
-    }
 
     @Test
     void aFoundingWitnessLearnsTheIdOfItsGroup() {

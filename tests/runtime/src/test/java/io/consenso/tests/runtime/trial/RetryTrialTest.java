@@ -87,13 +87,13 @@ class RetryTrialTest {
         }
 
         private static long execute(String verb, long number, Tables tables) {
-            switch (verb) {
+            return switch (verb) {
                 case "deposit" -> {
                     add(tables, "balance", number);
-                    return 0;
+                    yield 0;
                 }
                 case "balance" -> {
-                    return add(tables, "balance", 0);
+                    yield add(tables, "balance", 0);
                 }
                 case "hold" -> {
                     if (add(tables, "balance", -number) < 0) {
@@ -101,15 +101,15 @@ class RetryTrialTest {
                     }
                     long id = add(tables, "holds", 1);
                     tables.put(AMOUNTS, "hold " + id, number);
-                    return id;
+                    yield id;
                 }
                 default -> {
                     long amount = tables.get(AMOUNTS, "hold " + number)
                             .orElseThrow(() -> new Rejected("NO_HOLD", "captured already"));
                     tables.delete(AMOUNTS, "hold " + number);
-                    return amount;
+                    yield amount;
                 }
-            }
+            };
         }
 
         private static long add(Tables tables, String row, long amount) {
