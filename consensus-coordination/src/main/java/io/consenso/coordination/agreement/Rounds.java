@@ -119,7 +119,7 @@ public record Rounds(Duration delayMax, Duration processingMax, double driftMax,
         return switch (beginning) {
             case OnProposal(Duration lead) -> delayMax.toNanos() + processingMax.toNanos() + 2.0 * driftMax * lead.toNanos();
             // A wall clock has a resolution of one millisecond.
-            case AtMoment(_, Duration offsetMax) -> (double) offsetMax.toNanos() + MILLISECOND;
+            case AtMoment moment -> (double) moment.offsetMax().toNanos() + MILLISECOND;
         };
     }
 }

@@ -92,9 +92,7 @@ class RetryTrialTest {
                     add(tables, "balance", number);
                     yield 0;
                 }
-                case "balance" -> {
-                    yield add(tables, "balance", 0);
-                }
+                case "balance" -> add(tables, "balance", 0);
                 case "hold" -> {
                     if (add(tables, "balance", -number) < 0) {
                         throw new Rejected("DECLINED", "too little money");
