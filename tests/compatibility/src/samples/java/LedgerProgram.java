@@ -5,7 +5,6 @@ package io.consenso.tests.compatibility;
 import io.consenso.Bytes;
 import io.consenso.runtime.Replica;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

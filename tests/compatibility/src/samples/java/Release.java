@@ -7,7 +7,6 @@ import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.client.ClientOptions;
-import io.consenso.coordination.service.LeaderLatch;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.coordination.service.proto.QueueKind;

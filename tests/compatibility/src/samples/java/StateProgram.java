@@ -24,14 +24,13 @@ final class StateProgram {
     /** Compresses the snapshots. */
     static void compressed(Draft draft) throws Exception {
         Cluster cluster = new Cluster(draft, List.of("a", "b"), List.of("active"));
-        ReplicaOptions options = Release.options(Cluster.CENTURY)
-                .compressSnapshots(true)
-                .build();
+        ReplicaOptions options =
+                Release.options(Cluster.CENTURY).compressSnapshots(true).build();
         for (String id : List.of("a", "b")) {
             cluster.start(id, cluster.founders, Cluster.CENTURY, Ledger::of, builder -> builder.options(options));
         }
-        WriteSamples.await(
-                () -> cluster.replica("a", "active").status().version().equals(new Version(options.libraryVersion(), 2)));
+        WriteSamples.await(() ->
+                cluster.replica("a", "active").status().version().equals(new Version(options.libraryVersion(), 2)));
         LedgerProgram.write(cluster, "before the snapshot", "a", "b");
         LedgerProgram.checkpoint(cluster, cluster.groups, "a", "b");
         LedgerProgram.write(cluster, "after the snapshot", "a", "b");

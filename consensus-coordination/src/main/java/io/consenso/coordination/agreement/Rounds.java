@@ -117,7 +117,8 @@ public record Rounds(Duration delayMax, Duration processingMax, double driftMax,
 
     private double skewNanos() {
         return switch (beginning) {
-            case OnProposal(Duration lead) -> delayMax.toNanos() + processingMax.toNanos() + 2.0 * driftMax * lead.toNanos();
+            case OnProposal(Duration lead) ->
+                delayMax.toNanos() + processingMax.toNanos() + 2.0 * driftMax * lead.toNanos();
             // A wall clock has a resolution of one millisecond.
             case AtMoment moment -> (double) moment.offsetMax().toNanos() + MILLISECOND;
         };

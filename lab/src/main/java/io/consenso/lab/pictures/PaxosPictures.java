@@ -18,7 +18,9 @@ final class PaxosPictures {
     private static final DrawnEngine SMALL_ALPHA =
             new DrawnEngine(Paxos.engine(PaxosOptions.builder().slotsMax(2).build()), PaxosPictures::ballot);
     private static final String[] HIDDEN = {
-        "Clock", "Heartbeat", "HeartbeatReply",
+        "Clock",
+        "Heartbeat",
+        "HeartbeatReply",
         "Hello",
         "HelloConfirmed",
         "ReadIndexRequest",

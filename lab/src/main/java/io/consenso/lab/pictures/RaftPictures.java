@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 final class RaftPictures {
     private static final DrawnEngine RAFT = new DrawnEngine(Raft.engine(), Long::toString);
     private static final String[] HIDDEN = {
-        "Clock", "Heartbeat", "HeartbeatReply",
+        "Clock",
+        "Heartbeat",
+        "HeartbeatReply",
         "Hello",
         "HelloConfirmed",
         "ReadIndexRequest",
