@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.rocksdb.RocksDB;
 
 /**
@@ -55,6 +56,14 @@ public final class NativeLibrary {
 
     static UnusableStorageException notLoaded(Path directory, Throwable failure) {
         String problem = "the native library of RocksDB cannot be loaded: " + failure;
+        if (failure instanceof IllegalCallerException) {
+            String module = Objects.requireNonNullElse(RocksDB.class.getModule().getName(), "ALL-UNNAMED");
+            return new UnusableStorageException(
+                    Kind.NOT_PERMITTED,
+                    directory,
+                    problem + "; start the JVM with --enable-native-access=" + module,
+                    failure);
+        }
         // The dynamic linker says this about a file system that is mounted with noexec.
         Kind kind = problem.contains("failed to map segment") ? Kind.NOT_PERMITTED : Diagnosis.kind(failure);
         if (kind == Kind.IO_ERROR && !(failure.getCause() instanceof IOException)) {

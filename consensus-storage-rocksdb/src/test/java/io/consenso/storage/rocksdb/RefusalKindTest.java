@@ -192,4 +192,12 @@ final class RefusalKindTest {
         assertThat(NativeLibrary.notLoaded(directory, new UnsatisfiedLinkError("failed to map segment")))
                 .hasMessageContaining("ROCKSDB_SHAREDLIB_DIR");
     }
+
+    @Test
+    void deniedNativeAccessNamesTheFlag() {
+        var denied = new IllegalCallerException("Illegal native access from an unnamed module");
+        assertThat(NativeLibrary.notLoaded(directory, denied).kind()).isEqualTo(Kind.NOT_PERMITTED);
+        assertThat(NativeLibrary.notLoaded(directory, denied))
+                .hasMessageContaining("--enable-native-access=ALL-UNNAMED");
+    }
 }
