@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.transport.netty.internal.dns.FakeNameServer;
 import io.consenso.transport.netty.internal.dns.NameServers;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,5 +90,29 @@ class DnsMembersTest {
             assertFails(NAME, "is no member");
         }
         assertThatIllegalArgumentException().isThrownBy(() -> read("a..b"));
+    }
+
+    /** A linked runtime may lack the module java.naming, which only the lookup of hosts needs. */
+    @Test
+    void theSourceOpensWithoutJndi() throws ReflectiveOperationException {
+        ClassLoader withoutJndi = new ClassLoader(DnsMembers.class.getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                if (name.startsWith("javax.naming.")) {
+                    throw new ClassNotFoundException(name);
+                } else if (!name.startsWith(DnsMembers.class.getPackageName())) {
+                    return super.loadClass(name, resolve);
+                }
+                try (InputStream in = DnsMembers.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
+                    byte[] code = in.readAllBytes();
+                    return defineClass(name, code, 0, code.length);
+                } catch (IOException e) {
+                    throw new ClassNotFoundException(name, e);
+                }
+            }
+        };
+        Class<?> source = withoutJndi.loadClass(DnsMembers.class.getName());
+        assertThat(source.getMethod("of", String.class).invoke(null, "_kv._tcp.example.org"))
+                .isInstanceOf(source);
     }
 }
