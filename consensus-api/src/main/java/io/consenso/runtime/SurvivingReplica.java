@@ -15,7 +15,6 @@ import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.history.commandlog.StoredHistory;
 import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
@@ -395,8 +394,7 @@ public final class SurvivingReplica {
                     .map(Continuation::getStorageId)
                     .reduce(0L, (_, later) -> later));
         }
-        // A build that writes an older format may be unable to read the new members.
-        stored.state().raise(Format.FLOOR);
+
         CompletableFuture<Void> written = new CompletableFuture<>();
         node.resources()
                 .log()

@@ -4,15 +4,19 @@ package io.consenso.tests.runtime.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.SurvivingReplica;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
@@ -304,6 +308,27 @@ class SurvivingReplicaTest extends ReplicaTest {
 
             assertThat(propose(N3, "after")).isEqualTo(21);
         }
+    }
+
+    /** The next leader raises the version. Until then, the former build can still continue the recovered data. */
+    @Test
+    void aRecoveryKeepsTheStoredVersionOfOlderData() {
+        stopAfterCommands(3, 1);
+        var old = EntryCodec.toProto(new Version(5, 2));
+        runTool(N3, survivor -> {
+            Bytes state =
+                    Bytes.wrap(hardState(N3).toBuilder().setVersion(old).build().toByteArray());
+            Log.Batch batch = new Log.Batch(Optional.of(state), OptionalLong.empty(), List.of(), Optional.empty());
+            node(N3).storage().write(List.of(new Storage.GroupBatch(GROUP, batch)));
+            SurvivingReplica.Report report = survivor.continueAlone("alice");
+            assertThat(hardState(N3).getVersion()).isEqualTo(old);
+            return report;
+        });
+    }
+
+    private RuntimeState hardState(PeerId peer) throws IOException {
+        return RuntimeState.parseFrom(
+                node(peer).storage().log(GROUP).hardState().orElseThrow().toArray());
     }
 
     /** Lets it appear as if the group has had this number of members. */
