@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * What a command can cause besides its reply. The effects of a command that throws are discarded. Timers and recent events
  * are part of the snapshots.
  *
- * <p>Call the methods only while the replica applies the log: in {@code apply}, {@code applyUpdate}, {@code
- * applyPart}, {@code sessionExpired} and {@code historyBegan}, and in {@code versionRaised} and {@code
- * applyPart}. Elsewhere they throw {@link IllegalStateException}, and
+ * <p>Call the methods only while the replica applies the log: in {@code apply}, {@code applyUpdate},
+ * {@code applyPart}, {@code sessionExpired}, {@code historyBegan} and {@code versionRaised}.
+ * Elsewhere they throw {@link IllegalStateException}, and
  * {@link #digest} does nothing. Past a limit, they throw {@link ConsensusException.Rejected}. The limits are constants,
  * because they must be equal on all replicas.
  */

@@ -55,7 +55,7 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * Called when a new {@linkplain GroupIdentity history} begins, after a backup was restored or a lost majority was
      * recovered. Acknowledged commands may be missing, so numbers that the state machine gives out, such as order numbers
      * or fencing tokens, may already be in use. It can skip them here. Every replica calls this method at the same position,
-     * before the first command of the new history.  It must be deterministic. An exception is logged.
+     * before the first command of the new history. It must be deterministic. An exception is logged.
      *
      * @param timeMillis the wall clock of the leader, equal on all replicas
      */

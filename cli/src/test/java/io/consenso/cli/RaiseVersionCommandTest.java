@@ -47,18 +47,17 @@ class RaiseVersionCommandTest {
             assertThat(run(0, "status")).contains("Build of a: 2 (library 6); version in effect: 1 (library 6)");
             assertThat(run(0, "status", "--json"))
                     .contains(
-                            "\"build\":{\"library\":4,\"application\":2}",
-                            "\"version\":{\"library\":4,\"application\":1}");
+                            "\"build\":{\"library\":6,\"application\":2}",
+                            "\"version\":{\"library\":6,\"application\":1}");
             assertThat(run(0, "raise-version")).contains("the version is raised to 2");
             assertThat(run(0, "status")).contains("version in effect: 2");
         }
     }
 
     @Test
-    void raisesEachPartitionAndTheDirectory(@TempDir Path directory) throws IOException {
+    void raisesEachPartition(@TempDir Path directory) throws IOException {
         try (PartitionedNodes nodes = new PartitionedNodes(directory)) {
             nodes.copies = 1;
-            int library = ReplicaOptions.defaults().libraryVersion();
 
             nodes.found("a");
             nodes.writeValues("a");
@@ -68,10 +67,10 @@ class RaiseVersionCommandTest {
 
             assertThat(nodes.run(0, "status @a"))
                     .contains("in effect: 1 (library 6)", "The partitions keep version 1 (library 6): ");
-            assertThat(nodes.run(0, "status @a --group orders.directory")).contains("in effect: 1 (library 6)");
+
             assertThat(nodes.run(0, "raise-version @a")).startsWith("Partitions 0-3: the version is raised to 2");
-            assertThat(nodes.run(0, "status @a --group orders.directory --json"))
-                    .contains("\"version\":{\"library\":" + library);
+            assertThat(nodes.run(0, "status @a --group orders.3 --json"))
+                    .contains("\"version\":{\"library\":6,\"application\":2}");
         }
     }
 

@@ -59,7 +59,7 @@ final class UsedHistory {
     /** Compares the sender of a reply with the history. */
     Relation compare(ClientReply reply) {
         if (!reply.hasIdentity()) {
-            // A group without an id may have members with an older build.
+            // A replica sends no identity until it has learned the id of its group.
             return hasGroupId() ? Relation.UNKNOWN : Relation.SAME;
         }
         GroupIdentity sender = IdentityCodec.decode(reply.getIdentity());

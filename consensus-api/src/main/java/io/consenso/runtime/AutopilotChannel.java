@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Names the channels on which the autopilots of a group talk. Builds up to 0.3 know only the usual one, whose name is also
+ * Names the channels on which the autopilots of a group talk. The name of the usual one is also
  * valid for a group. Such a group takes it over, and the autopilot continues on the reserved one. Thread-safe.
  *
  * @hidden

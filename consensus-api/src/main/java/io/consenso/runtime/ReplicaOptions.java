@@ -573,7 +573,7 @@ public final class ReplicaOptions {
         /**
          * Sets whether the reply to a command waits until the log also has its outcome. Then no later build can silently
          * compute another one, even if all members crash just after the reply. A command takes two rounds instead of one.
-         * Set it on all members.  Default: false.
+         * Set it on all members. Default: false.
          *
          * <p>The reply also waits until a majority of the voters with a state has computed the
          * same outcome, including an older build if one is running. A witness stands in for a voter that is down.
@@ -589,7 +589,7 @@ public final class ReplicaOptions {
         /**
          * Sets where the group continuously copies its log and, from time to time, a snapshot. The location is a directory
          * that all members share, or {@code s3://bucket/prefix} with the module {@code consensus-s3}. Several groups can use
-         * one location. Set the same on all members.  Default: no archive.
+         * one location. Set the same on all members. Default: no archive.
          *
          * <p>An invalid location fails the start of the replica. An archive that is slow or unreachable stops no command.
          */

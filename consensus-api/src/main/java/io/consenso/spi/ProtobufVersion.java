@@ -21,7 +21,7 @@ import java.util.jar.Manifest;
 public final class ProtobufVersion {
     private static final String PACKAGE = "com/google/protobuf/";
 
-    /** It is named and not imported, because this package precedes the generated ones. */
+    /** A generated class. It is loaded by name, because this package must not import the packages of the engines. */
     private static final String GENERATED = "io.consenso.engine.proto.EncodedMember";
 
     private ProtobufVersion() {}

@@ -232,7 +232,6 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
     public static final class Builder {
         private static final int COPIES_MAX = 9;
 
-        /** Below it, the directory could not refuse the commands of clients. */
         private static final Duration LONGEST = Duration.ofDays(365);
 
         private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{1,64}");

@@ -152,7 +152,7 @@ final class RaftEngine implements Engine<Message> {
                 role.onVoteReply(from, m);
                 countVotes();
             }
-            // Both have had their effect in receive.
+            // receive() has already adopted the term of the first, and handled the second.
             case Message.TermNotice _, Message.Removed _ -> {}
         }
     }

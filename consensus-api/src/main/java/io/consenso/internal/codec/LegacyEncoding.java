@@ -21,10 +21,12 @@ public final class LegacyEncoding {
 
     private LegacyEncoding() {}
 
+    /** Returns whether the calling code must use the legacy encoding. */
     public static boolean isActive() {
         return MODE.isBound();
     }
 
+    /** Returns whether the calling code runs inside {@link #callForLookup}. */
     public static boolean isLookup() {
         return MODE.isBound() && MODE.get() == Mode.LOOKUP;
     }
@@ -34,7 +36,10 @@ public final class LegacyEncoding {
         hasDiffered = true;
     }
 
-    /** Returns false if every value so far has the same bytes in both encodings, so that a second lookup can find nothing. */
+    /**
+     * Returns whether any codec in this JVM has met such a value. Until then, a table need not look for a row under the legacy
+     * encoding of its key.
+     */
     public static boolean hasDiffered() {
         return hasDiffered;
     }

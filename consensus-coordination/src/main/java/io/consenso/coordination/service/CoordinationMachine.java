@@ -124,7 +124,8 @@ public final class CoordinationMachine implements StateMachine {
     private void apply(Command command, CoordinationCommand parsed, CoordinationReply.Builder reply)
             throws RefusedException, InvalidProtocolBufferException {
         if (Format1.isNeeded(parsed, command.session(), queues)) {
-            // Replicas compare their snapshots, and every release stores no index after such a command.
+            // This is a command of release 0.1. Released builds store no index in a snapshot after one, and snapshots
+            // must be equal.
             lastIndex = RecentEvents.UNKNOWN_INDEX;
             execute(
                     Format1.translate(parsed, command.session(), queues, this::next),

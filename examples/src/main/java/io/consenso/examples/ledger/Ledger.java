@@ -134,7 +134,7 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
     }
 
     static <T> Codec<T> json(Class<T> type) {
-        var mapper = JsonMapper.builderWithJackson2Defaults().build(); // as existing ledgers are stored
+        var mapper = JsonMapper.builderWithJackson2Defaults().build(); // the bytes that stored ledgers have
         return Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, type));
     }
 }

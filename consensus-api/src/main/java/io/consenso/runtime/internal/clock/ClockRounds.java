@@ -182,8 +182,9 @@ public final class ClockRounds extends LoopTask {
     private void ask(Membership members, long nowNanos) {
         askAtNanos = nowNanos + waitNanos;
 
-        // A replica that has applied nothing may have started long before the others. It asks each of them once it has
-        // heard from it.
+        // A replica that has applied nothing may have started long before the others, and would ask them in vain
+        // several times a
+        // second. So it asks a peer only when a frame has told that peer's version.
         boolean asksAll = loop.appliedState().appliedIndex() > 0;
         for (PeerId voter : members.voters()) {
             if (isAwaited(voter) && (asksAll || loop.peers().of(voter).supports(Format.BASE))) {

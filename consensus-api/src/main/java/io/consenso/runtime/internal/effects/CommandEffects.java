@@ -241,7 +241,7 @@ public final class CommandEffects implements Effects {
         feed.restore(header, snapshotIndex, rows);
     }
 
-    /** Passes on what a check of the state digests besides the state machine.  */
+    /** Passes on what a check of the state digests besides the state machine. */
     public void digestible(Consumer<ReplicatedState.Snapshot> parts) {
         if (!LegacyRule.EFFECTS_IN_HEAP.appliesTo(version)) {
             parts.accept(timers.digestible());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * call has removed its sender or its receiver. Thread-safe.
  */
 public final class MemberChannel {
-    /** No group has such a name, and a transport takes no such frame from a client.  */
+    /** No group has such a name, and a transport takes no such frame from a client. */
     private static final String PREFIX = Transport.TO_CLIENT + Transport.TO_CLIENT;
 
     private final ReplicaContext context;

@@ -29,7 +29,6 @@ import java.util.TreeSet;
 /**
  * Asks the peers in turn for a snapshot that replaces damaged data. {@link SnapshotSupplier} answers. Loop lane only.
  *
- * <p>The question is a field of the request for a chunk.
  *
  * <p>A member with data that has applied far enough offers a snapshot, and takes one first if needed. The question
  * names the entries that the replica knows to be committed, so this mostly works without a leader. If a damaged entry

@@ -40,7 +40,7 @@ public final class VersionAgreement {
     private final Map<PeerId, Version> ofFounders = new HashMap<>();
     private boolean isFounding;
 
-    /** What a silent founder is taken to support: the least with which this build can serve. */
+    /** What a silent founder is taken to support: the {@code oldestVersion} of this build, or else {@link Version#FIRST}. */
     private final Version ofSilentFounder;
 
     /** The highest version that this leader has proposed. */
@@ -60,6 +60,7 @@ public final class VersionAgreement {
     private final Map<PeerId, Long> joining = new HashMap<>();
 
     /**
+     * Creates the agreement of a replica.
      *
      * @param isFounding whether the replica starts with an empty log
      */

@@ -57,7 +57,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     /** Commands wait while this leader cannot tell whether it must log the beginning of a history before them. */
     private final Holds.Hold newHistory;
 
-    /** Commands, and the entries that wait with them, must not enter the log under the rules of an older version. */
+    /** Keeps commands, timers and seals out of the log while they would be applied under the rules of an older version. */
     private final Holds.Hold belowFloor;
 
     /** Whether the last run of this leader has proposed all that is due. */
@@ -66,9 +66,10 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     /**
      * Creates the task.
      *
-     * @param mayServe false while this build contradicts the log or the other members. It must then leave the data as it is, so
-     *     that the former build can still open it
-     * @param mayRaise false while a new version would hide a divergence, and prevent a downgrade to the former build
+     * @param mayServe false while this build may answer nothing, because it contradicts the log or the other members. It then does
+     *     not even log the floor, so that the former build can still open the data
+     * @param mayRaise false while any replica is known to differ. A version above the floor would then hide the difference, and
+     *     prevent a downgrade to the former build
      */
     public VersionProposals(
             TaskContext loop,
@@ -110,13 +111,16 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
         return call;
     }
 
-    /** Returns why the replica is not ready, if its group has not reached the floor. A witness never learns that. Any thread. */
+    /**
+     * Returns why the replica is not ready, if its group has not reached the floor. A witness receives no entry with a version, so
+     * it does not wait. Any thread.
+     */
     public Optional<String> problem() {
         return isBelowFloor() && loop.setup().kind().hasState()
                 ? Optional.of(
                         "waits for " + FLOOR_NAME + ", but the group has version "
                                 + apply.version().library()
-                                + ". If its leader runs release 0.8, run consenso raise-version, or upgrade all members at once")
+                                + ". A leader with this build raises it unless the disks are full; one of release 0.8 needs consenso raise-version")
                 : Optional.empty();
     }
 
@@ -226,7 +230,9 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
                         approved,
                         limit)
                 : Optional.empty();
-        // A new group would lose its chance to begin at the application version of its founders.
+        // A new group waits for the reports of its founders, to begin at their application version. The floor would end
+        // that wait,
+        // because only a log without any version counts as new.
         boolean awaitsFounders = apply.version().equals(Version.FIRST) && initial.isWaiting();
         if (raised.isEmpty() && !awaitsFounders && mayServe.getAsBoolean()) {
             raised = versions.floor(apply.version());

@@ -38,7 +38,7 @@ public record Envelope(
     /** The number of bytes before the content. */
     public static final int LENGTH = 40;
 
-    /** A frame of the engine with a {@link DigestSample} before its content.  */
+    /** A frame of the engine with a {@link DigestSample} before its content. */
     private static final byte ENGINE_WITH_DIGEST = 0x41;
 
     private static final int DIGEST_LENGTH = Long.BYTES + Integer.BYTES;

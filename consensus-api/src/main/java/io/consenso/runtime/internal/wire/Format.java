@@ -11,8 +11,8 @@ import io.consenso.Version;
  */
 public enum Format {
     /**
-     * Everything that release 0.8 writes. A leader raises its group to this version before it logs anything else, and a replica
-     * ignores peers that do not support it. So code that appends an entry or sends a frame need not ask for it.
+     * All formats up to version 6, the newest of release 0.8. A leader raises its group to this version before it logs commands,
+     * timers, seals or parts of a migration, and a replica ignores peers that do not support it. So such code need not ask for it.
      */
     BASE(6);
 

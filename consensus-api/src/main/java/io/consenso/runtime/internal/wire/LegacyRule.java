@@ -7,7 +7,7 @@ import io.consenso.Version;
 /**
  * Lists how entries and snapshots from before {@link Format#BASE} differ from today's. A replay must give the outcomes and
  * digests that the writer of the log has computed, so each rule applies until the log reaches the {@linkplain Version#library()
- * version of the library} that ended it. The uses of these constants are all places in the runtime that replay an old version.
+ * version of the library} that ended it. To find the code that replays an old version, search for the uses of these constants.
  *
  * <p>This build logs no command under these rules. But every log begins at version 1, and a replica may take a snapshot in the
  * middle of a replay. Such a snapshot has the version at its entry, and follows the rules of that version.
@@ -43,7 +43,7 @@ public enum LegacyRule {
     /** The JSON of a state machine omits every empty field, and a singleton is decoded as a new instance. */
     LOSSY_JSON(5),
 
-    /** The beginning of a migration is not part of the digest, and the log does not tell whether the migration has stopped. */
+    /** The beginning of a migration is not part of the digest, and the log does not tell whether it has stopped. So all members must confirm its end. */
     UNCHECKED_MIGRATIONS(5),
 
     /** Idempotency keys are stored in the order of their insertion, and only commands remove them. */

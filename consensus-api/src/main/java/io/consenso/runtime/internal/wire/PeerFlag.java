@@ -16,7 +16,7 @@ public enum PeerFlag {
     /** The sender lets the version rise only at the request of the operator. */
     MANUAL(8),
 
-    /** The sender hangs or is suspended.  */
+    /** The sender hangs or is suspended. */
     CANNOT_SERVE(0x80);
 
     private final int bit;

@@ -160,7 +160,7 @@ final class VersionMonitor {
                 || (copy.getStage() == Holding.Stage.MEMBER && !copy.getReady());
     }
 
-    /** Names the old nodes that have joined. For one that still waits for a copy, the stuck move names the version. */
+    /** Names the nodes whose build is too old. A node that still waits for a copy is left out, because the advice on that move names it. */
     private Optional<String> tooOldFor(Version logged) {
         return olderThan(logged, NodeState::getHasAllCopies);
     }

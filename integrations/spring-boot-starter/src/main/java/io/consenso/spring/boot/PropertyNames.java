@@ -93,7 +93,7 @@ final class PropertyNames {
         }
     }
 
-    /** An unknown variable only causes a warning, but a member that relies on this one would wait forever. */
+    /** Refuses {@code replace-lost-storage} also as a variable. With only a warning, a member would wait for a replacement for ever. */
     private static void refuseRemoved(Setting setting) {
         if (setting.isUnderPrefix()
                 && setting.lettersFrom(1).equals("replaceloststorage")

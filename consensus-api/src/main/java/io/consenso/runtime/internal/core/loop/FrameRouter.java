@@ -169,8 +169,9 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private void check(PeerId from, Bytes frame) throws MalformedFrameException {
         Envelope envelope = Envelope.parse(frame);
         senders.recheck(from);
-        // The handshake stays open: a recovery asks with the version of its data, and must learn that the group still
-        // runs.
+        // This build would send a peer below the floor what it cannot read, so such a peer counts for no quorum.
+        // Frames about storages pass: consenso recover sends them with the version of its data, and needs the
+        // answer that the group still runs.
         if (!Format.BASE.isPartOf(envelope.version()) && !envelope.kind().isAboutStorages()) {
             refuseOldPeer(from, envelope.version());
             return;
@@ -194,8 +195,8 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
 
     private void refuseOldPeer(PeerId peer, Version supported) {
         String text = "ignores " + peer + ", which only supports version " + supported.library()
-                + " of the library. Start it with release 0.8 or later, and without a libraryVersion below "
-                + Format.FLOOR.library();
+                + " of the library. If the group still depends on such members, first return this node to its former build: a rolling upgrade needs a group with library version "
+                + Format.FLOOR.library() + ". Otherwise upgrade " + peer;
         if (context.problems().report(HealthProblems.Kind.PEER_TOO_OLD, peer, text)) {
             LOG.warn("{}: {}", context.name(), text);
         }

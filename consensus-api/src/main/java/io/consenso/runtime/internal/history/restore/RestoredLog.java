@@ -183,7 +183,7 @@ public final class RestoredLog extends LoopTask {
         }
     }
 
-    /** {@code Repairs} ends the takeover after its write, and selects the snapshot for the first engine. */
+    /** {@code Repairs} ends the {@link LogDrop} after its write, and selects the snapshot for the first engine. */
     private void drop(SnapshotMeta snapshot, long nowNanos) {
         var change = new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(snapshot.position()));
         current.suspend(new LogDrop<>(replicaLog, change, loop.progress(), nowNanos));

@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
 
 /**
  * Lets virtual threads call a group in every way, and again and again takes all carriers away from them. The group must then
- * still serve a platform thread, which it cannot if one of them holds a lane or is the next owner of a lock. Needs Java 21.
+ * still serve a platform thread, which it cannot if one of them holds a lane or is the next owner of a lock.
  */
 final class VirtualThreadLoad {
     static final int CARRIERS = 2;
