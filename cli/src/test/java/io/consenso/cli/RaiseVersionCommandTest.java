@@ -69,7 +69,7 @@ class RaiseVersionCommandTest {
                     .contains("in effect: 1 (library 6)", "The partitions keep version 1 (library 6): ");
 
             assertThat(nodes.run(0, "raise-version @a")).startsWith("Partitions 0-3: the version is raised to 2");
-            assertThat(nodes.run(0, "status @a --group orders.3 --json"))
+            assertThat(nodes.run(0, "status @a --group orders.3-of-4 --json"))
                     .contains("\"version\":{\"library\":6,\"application\":2}");
         }
     }

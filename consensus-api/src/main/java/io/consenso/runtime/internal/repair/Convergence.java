@@ -21,6 +21,7 @@ import io.consenso.runtime.internal.snapshot.SnapshotDemand;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.ConvergenceStep;
 import io.consenso.spi.Frame;
@@ -132,7 +133,11 @@ public final class Convergence extends LoopTask {
         boolean isAccepted = acceptsDifferences
                 || target == raised.application()
                 || (digests.outcomes().guard().isStrict() && !digests.known().isEmpty());
-        return isAccepted && raised.application() > group.application() && !reliesOnLog();
+        // A group that has not reached the floor is new here, and has no states that could differ.
+        return isAccepted
+                && Format.BASE.isPartOf(group)
+                && raised.application() > group.application()
+                && !reliesOnLog();
     }
 
     /** An application that postpones snapshots, and has never taken one, may be unable to restore one. */

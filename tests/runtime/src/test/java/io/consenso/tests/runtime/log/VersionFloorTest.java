@@ -59,6 +59,15 @@ class VersionFloorTest extends ReplicaTest {
     }
 
     @Test
+    void aNewGroupThatAcceptsDifferencesTakesNoSnapshotForItsFirstVersion() {
+        options.version(2).haltOnDivergence(false);
+        PeerId leader = start(3);
+        propose(leader, "first");
+        assertThat(cluster.status(leader).version()).isEqualTo(new Version(FLOOR, 2));
+        assertThat(cluster.status(leader).snapshotIndex()).isZero();
+    }
+
+    @Test
     void anImportedStateReachesTheFloorWithoutTheOperator() {
         options.version(2).autoRaiseVersion(false);
         prepare(1, 1);
