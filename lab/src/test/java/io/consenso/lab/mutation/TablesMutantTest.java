@@ -87,7 +87,7 @@ class TablesMutantTest {
             ofCache(
                     "cache-survives-migration",
                     "The rows that a migration builds are cached apart from those that they replace.",
-                    "return tables.computeIfAbsent(family.getID(), id -> cache.newTable());",
+                    "return tables.computeIfAbsent(family.getID(), _ -> cache.newTable());",
                     byName("converted")),
             ofCache(
                     "cache-survives-drop",
