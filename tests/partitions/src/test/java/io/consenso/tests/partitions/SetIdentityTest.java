@@ -12,6 +12,8 @@ import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Frame;
+import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trial.internal.partitions.SimulatedPartitions;
 import io.consenso.tests.runtime.fixture.PartitionedCluster;
@@ -19,13 +21,14 @@ import io.consenso.tests.runtime.fixture.PartitionedTest;
 import io.consenso.tests.runtime.fixture.Tally;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node follows each directory that replaces its own, but none of another system with the same name. */
-@Tag("long")
+@Tag("slow")
 class SetIdentityTest extends PartitionedTest {
     private static final List<PeerId> OTHERS = List.of(n(7), n(8), n(9));
 
@@ -69,6 +72,7 @@ class SetIdentityTest extends PartitionedTest {
     }
 
     @Test
+    @Tag("long")
     void aWrongListLeavesNoTraceInEitherSystem() {
 
         foundProduction();
@@ -90,6 +94,37 @@ class SetIdentityTest extends PartitionedTest {
     }
 
     @Test
+    void aRestoredDirectoryThatGetsALateFrameOfTheDeletedOneWaitsForARestart() {
+        prepare(1);
+        String channel = "autopilot/" + cluster.group(-1);
+        List<Frame> late = new ArrayList<>();
+        cluster.simulation.network().filter((from, to, group, frame) -> {
+            if (from.equals(n(2)) && to.equals(n(1)) && group.equals(channel)) {
+                late.add(Frame.of(frame));
+            }
+            return Verdict.DELIVER;
+        });
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 1);
+        cluster.simulation.network().unfilter();
+
+        replaceDirectoryOn(1);
+        cluster.boot(1, 2);
+        cluster.run(1_000);
+        cluster.node(2)
+                .run(() -> late.forEach(frame -> cluster.node(2).transport().send(channel, n(1), frame)));
+        cluster.run(1_000);
+        cluster.boot(3);
+        awaitAdvice(1, "has a restored backup, but n2 belongs to a group");
+
+        cluster.crash(1);
+        cluster.boot(1);
+        cluster.awaitSettled();
+        addToAll(cluster.member(1), 2);
+    }
+
+    @Test
+    @Tag("long")
     void aNodeThatHasMissedTwoRestoresOnEmptyDisksReturns() {
         foundProduction();
         replaceDirectoryOn(4);
@@ -101,6 +136,7 @@ class SetIdentityTest extends PartitionedTest {
     }
 
     @Test
+    @Tag("long")
     void aDirectoryThatWantsOnlyEmptyNodesContinuesTheSetOfThoseThatLeave() {
         foundProduction();
         replaceDirectoryOn(4);
@@ -109,6 +145,7 @@ class SetIdentityTest extends PartitionedTest {
     }
 
     @Test
+    @Tag("long")
     void aClientDoesNotSpreadItsCommandsOverTwoSystems() {
         prepare(2);
         cluster.found(1, 2, 3);
