@@ -58,7 +58,6 @@ class RaiseVersionCommandTest {
     void raisesEachPartition(@TempDir Path directory) throws IOException {
         try (PartitionedNodes nodes = new PartitionedNodes(directory)) {
             nodes.copies = 1;
-
             nodes.found("a");
             nodes.writeValues("a");
             nodes.stop("a");

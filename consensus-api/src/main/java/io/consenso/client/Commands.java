@@ -271,7 +271,6 @@ final class Commands {
             } else if (!versions.allows(next.version)) {
                 unsent.remove().fail(versions.refusal(next.version));
             } else if (next.bytes <= session.getCommandBytesMax()) {
-
                 unsent.take();
                 next.sentNanos = nowNanos;
                 sent.add(next);

@@ -64,8 +64,6 @@ public interface EngineFactory<M> {
 
     /**
      * Returns why the engine cannot change the members in this way, or empty if it can. By default, empty.
-     *
-     *
      */
     default Optional<String> refusal(Membership current, Membership requested) {
         return Optional.empty();

@@ -394,7 +394,6 @@ public final class SurvivingReplica {
                     .map(Continuation::getStorageId)
                     .reduce(0L, (_, later) -> later));
         }
-
         CompletableFuture<Void> written = new CompletableFuture<>();
         node.resources()
                 .log()

@@ -85,7 +85,6 @@ public final class Placement {
 
     /**
      * Returns the highest version that a partition or the directory has logged, and so the one that a build must support.
-     *
      */
     public Optional<Version> version() {
         return picture.hasVersion()

@@ -161,7 +161,6 @@ public final class Trial<S extends ReplicatedState> {
      * {@code ReleaseSamples}, and check the codes of rejections in a unit test. The check of the history repeats each
      * migration, so use {@code withoutModel()} if {@code planPart} is not deterministic.
      *
-     *
      * @throws IllegalArgumentException if the new build has a lower version
      */
     public static <S extends StateMachine> Trial<S> ofUpgrade(

@@ -309,7 +309,6 @@ final class Founding {
     }
 
     private boolean confirms(Hello answer) {
-
         return !answer.isOfMember() || answer.record().idOf(context.self()) == stored.storageId();
     }
 }

@@ -90,7 +90,6 @@ public final class SlowLeader extends LoopTask {
                 .setAppliedIndex(loop.appliedState().appliedIndex())
                 .setCommandNanos(cost.nanos());
         for (PeerId voter : progress.membership().voters()) {
-
             if (!progress.membership().isWitness(voter)
                     && !voter.equals(loop.context().self())) {
                 send(voter, pace);

@@ -157,7 +157,6 @@ final class MembershipRequests {
         }
         for (Request request : requests) {
             if (!request.isInvited) {
-
                 request.isInvited = true;
                 invite(request, progress);
             }
@@ -387,7 +386,6 @@ final class MembershipRequests {
         if (refusal.isPresent()) {
             return refusal.map(ConsensusException.ChangeRefused::new);
         }
-
         Set<PeerId> silent = awaited(request, progress);
         return age < 0
                 ? Optional.empty()

@@ -102,7 +102,6 @@ public final class Migrations implements StatePart {
 
     /** Returns the migration that runs. */
     public Optional<MigrationStatus> status() {
-
         return Optional.ofNullable(running)
                 .map(now ->
                         new MigrationStatus(now.version(), now.rowsDone(), now.rowsLeft(), failure.or(now::problem)));

@@ -63,7 +63,6 @@ final class CommandIntake {
     }
 
     private CommandBlock check(Admission admission, CommandBlock block) throws MalformedFrameException {
-
         CommandBlock filtered = admission.filter(block);
         // A client leaves five bytes for the length of each command, which is enough for its mark.
         if (filtered.rejections().size() > 1

@@ -44,7 +44,6 @@ public final class MemberCalls implements Transport.Receiver {
     private final FrameRouter<?> router;
     private final ReplicaContext context;
     private final TaskContext loop;
-
     private final AdminCalls admin;
     private final MemberChannel channel;
     private final IncomingCalls incoming;
@@ -75,7 +74,6 @@ public final class MemberCalls implements Transport.Receiver {
         context = loop.context();
         this.loop = loop;
         this.router = router;
-
         admin = new AdminCalls(context, replica);
         channel = new MemberChannel(context);
         incoming = new IncomingCalls(context, channel, admin, loop::reportedProgress);

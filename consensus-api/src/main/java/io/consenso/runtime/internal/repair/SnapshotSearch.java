@@ -29,7 +29,6 @@ import java.util.TreeSet;
 /**
  * Asks the peers in turn for a snapshot that replaces damaged data. {@link SnapshotSupplier} answers. Loop lane only.
  *
- *
  * <p>A member with data that has applied far enough offers a snapshot, and takes one first if needed. The question
  * names the entries that the replica knows to be committed, so this mostly works without a leader. If a damaged entry
  * was never committed, a leader appends empty entries up to its index.
@@ -105,7 +104,6 @@ public final class SnapshotSearch {
 
     void onAnswer(PeerId from, SnapshotChunk answer) throws MalformedFrameException {
         if (!answer.hasSupply()) {
-
             return;
         }
         SnapshotSupply supply = answer.getSupply();
@@ -138,7 +136,6 @@ public final class SnapshotSearch {
         if (found.isPresent()) {
             return "fetches a snapshot from " + found.get().from();
         }
-
         if (0 <= commitIndex && commitIndex < index) {
             return "waits until another member knows that entry " + index + " is committed";
         }

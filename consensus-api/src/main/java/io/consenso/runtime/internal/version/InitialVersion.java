@@ -32,7 +32,6 @@ public final class InitialVersion extends LoopTask {
     private final AppliedState apply;
     private final ReplicaOptions options;
     private final Supplier<Version> inEffect;
-
     private final BooleanSupplier isRestored;
     private final BooleanSupplier isMigrationStopped;
     private final Holds.Hold hold;
@@ -52,10 +51,8 @@ public final class InitialVersion extends LoopTask {
         this.isRestored = isRestored;
         this.isMigrationStopped = isMigrationStopped;
         this.inEffect = inEffect;
-
         apply = loop.appliedState();
         options = loop.context().options();
-
         hold = loop.holds().create(AWAITED, Holds.Scope.COMMANDS);
         queries = loop.holds().create(AWAITED, Holds.Scope.READ_INDEX);
         hasEnded = !loop.setup().kind().hasState() || (options.version() == 1 && options.autoRaiseVersion());

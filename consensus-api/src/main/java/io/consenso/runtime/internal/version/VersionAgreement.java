@@ -34,7 +34,6 @@ import java.util.function.Predicate;
 public final class VersionAgreement {
     private final PeerId self;
     private final Version own;
-
     private final Peers reports;
 
     private final Map<PeerId, Version> ofFounders = new HashMap<>();
@@ -67,7 +66,6 @@ public final class VersionAgreement {
     public VersionAgreement(ReplicaContext context, Peers reports, boolean isFounding) {
         this.isFounding = isFounding;
         this.reports = reports;
-
         self = context.self();
         own = context.version();
         int oldest = context.options().oldestVersion();
@@ -192,7 +190,6 @@ public final class VersionAgreement {
                                         hasFlags(peer) && reports.of(peer).reports(PeerFlag.MANUAL)))) {
             common = common.common(group.union(approved));
         }
-
         // A member whose new build differs from the seals must still be able to go back.
         awaitsReplay = !isNew && !reached.includes(common) && !others.stream().allMatch(this::isFit);
         if (reached.includes(common) || awaitsReplay) {

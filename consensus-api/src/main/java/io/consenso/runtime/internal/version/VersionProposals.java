@@ -117,10 +117,10 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
      */
     public Optional<String> problem() {
         return isBelowFloor() && loop.setup().kind().hasState()
-                ? Optional.of(
-                        "waits for " + FLOOR_NAME + ", but the group has version "
-                                + apply.version().library()
-                                + ". A leader with this build raises it unless the disks are full; one of release 0.8 needs consenso raise-version")
+                ? Optional.of("waits for " + FLOOR_NAME + ", but the group has version "
+                        + apply.version().library()
+                        + ". A leader with this build raises it unless the disks are full;"
+                        + " one of release 0.8 needs consenso raise-version")
                 : Optional.empty();
     }
 
@@ -231,8 +231,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
                         limit)
                 : Optional.empty();
         // A new group waits for the reports of its founders, to begin at their application version. The floor would end
-        // that wait,
-        // because only a log without any version counts as new.
+        // that wait, because only a log without any version counts as new.
         boolean awaitsFounders = apply.version().equals(Version.FIRST) && initial.isWaiting();
         if (raised.isEmpty() && !awaitsFounders && mayServe.getAsBoolean()) {
             raised = versions.floor(apply.version());

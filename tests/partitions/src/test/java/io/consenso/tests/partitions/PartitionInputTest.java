@@ -155,7 +155,6 @@ class PartitionInputTest extends PartitionedTest {
         assertThatThrownBy(() -> builder.zone("")).hasMessageContaining("a zone must have");
         assertThatThrownBy(() -> builder.drainTimeout(Duration.ofSeconds(-1))).hasMessageContaining("drainTimeout");
         assertThatThrownBy(() -> builder.moveFromSilentNodeAfter(Duration.ZERO)).hasMessageContaining("positive");
-
         assertThatThrownBy(() -> builder.options(ReplicaOptions.builder()
                         .preferredLeaders(List.of(PeerId.of("a")))
                         .build()))

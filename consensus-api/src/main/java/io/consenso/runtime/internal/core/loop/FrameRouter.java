@@ -195,7 +195,8 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
 
     private void refuseOldPeer(PeerId peer, Version supported) {
         String text = "ignores " + peer + ", which only supports version " + supported.library()
-                + " of the library. If the group still depends on such members, first return this node to its former build: a rolling upgrade needs a group with library version "
+                + " of the library. If the group still depends on such members, first return this node to its"
+                + " former build: a rolling upgrade needs a group with library version "
                 + Format.FLOOR.library() + ". Otherwise upgrade " + peer;
         if (context.problems().report(HealthProblems.Kind.PEER_TOO_OLD, peer, text)) {
             LOG.warn("{}: {}", context.name(), text);

@@ -107,7 +107,6 @@ public final class ProposalSender {
     }
 
     private CommandBlock encode(long session, long floor, List<Proposal> commands, int size) {
-
         CommandBlock.Writer writer = new CommandBlock.Writer(size);
         long first = next;
         for (Proposal command : commands) {

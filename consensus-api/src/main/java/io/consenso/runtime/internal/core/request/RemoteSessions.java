@@ -123,7 +123,6 @@ public final class RemoteSessions {
                 || (commands.getToken() != 0 && commands.getToken() != owner.fence.token)) {
             return null;
         }
-
         return owner.fence;
     }
 
@@ -229,7 +228,6 @@ public final class RemoteSessions {
 
         boolean repeats = !isNew && block.attempt() > owner.attempt;
         owner.attempt = Math.max(owner.attempt, block.attempt());
-
         List<Reply> replies = repeats && known > fresh.size() ? session.replies() : fresh;
         ClientResults.Builder results = ClientResults.newBuilder()
                 .setSession(session.id())

@@ -22,7 +22,6 @@ public final class CheckRequests extends LoopTask {
 
     /** Logs a check, if this replica leads. Returns the index of the next check that it applies. */
     public CompletableFuture<Long> begin() {
-
         CompletableFuture<Long> logged = check.next();
         loop.context().callbacks().failAfter(loop.context().options().requestTimeout(), logged);
         isWanted = true;

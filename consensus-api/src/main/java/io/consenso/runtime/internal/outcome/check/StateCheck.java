@@ -220,7 +220,6 @@ public final class StateCheck implements StatePart, OtherCapture {
     private final class Task extends OutputStream implements Runnable {
         private final long index;
         private final boolean hasStream;
-
         private final MessageDigest digest = sha256();
         private final List<ReplicatedState.Snapshot> ofEffects = new ArrayList<>();
         private Views.@Nullable Shared view;

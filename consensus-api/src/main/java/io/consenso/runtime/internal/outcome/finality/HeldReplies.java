@@ -42,7 +42,6 @@ final class HeldReplies implements ReplyGate {
     private final Outcomes outcomes;
     private final OutcomeConfirmations confirmations;
     private final Host.Lane lane;
-
     private final boolean awaitsSeals;
     private final LongSupplier doubtfulRejections;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
@@ -78,7 +77,6 @@ final class HeldReplies implements ReplyGate {
         this.confirmations = confirmations;
         this.outcomes = outcomes;
         lane = apply.lane();
-
         awaitsSeals = context.options().replyAfterSeal();
         doubtfulRejections = apply.doubtfulRejections().orElse(() -> 0);
     }

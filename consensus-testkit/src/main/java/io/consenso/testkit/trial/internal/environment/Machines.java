@@ -38,7 +38,6 @@ public record Machines<S extends ReplicatedState>(
         boolean hasEffects,
         boolean hasViews,
         boolean isCloseable,
-
         boolean noticesVersions) {
 
     /** Creates one state machine to learn the features. */

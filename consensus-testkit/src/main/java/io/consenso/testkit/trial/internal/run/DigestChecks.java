@@ -25,7 +25,6 @@ import java.util.random.RandomGenerator;
 final class DigestChecks<S extends ReplicatedState> {
     private static final int ATTEMPTS_MAX = 3;
     private static final int RUNS_PER_CHECK = 8;
-
     private static final int REPLICAS_MIN = 3;
     private static final int QUICK_COMMANDS = 6;
 

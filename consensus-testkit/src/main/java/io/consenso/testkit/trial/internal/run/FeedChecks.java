@@ -18,7 +18,6 @@ import java.util.random.RandomGenerator;
 /** The readers of a group whose commands have effects, and the checks of feed and timers at the end of a run. */
 final class FeedChecks {
     private static final int LOCAL_SUBSCRIBERS = 2;
-
     private static final Duration AWAITED_LEASE_MAX = Duration.ofSeconds(10);
 
     private final Nodes nodes;

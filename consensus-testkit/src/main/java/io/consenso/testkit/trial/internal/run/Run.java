@@ -161,7 +161,6 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         try {
             return live();
         } catch (RuntimeException | AssertionError e) {
-
             Throwable cause = verdict.finding().isPresent() ? verdict.finding().get() : e;
             simulation.trace().failure(String.valueOf(cause.getMessage()));
             throw new FailedRun(schedule, withHints(cause));
@@ -283,7 +282,6 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
             faults.loseDisksAtAnyTime();
         }
         groups.forEach(group -> group.group().suffers(faults));
-
         nodes.rollout()
                 .ifPresent(rollout ->
                         rollout.start(clusters, plan.faultyFor(), first.group().agreement()::size));
@@ -458,7 +456,6 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         if (nodes.rollout().isPresent() && hasRecovered) {
             effects.put(OLD_BUILD_ACCEPTS, first.group().hasOldAccepted() ? 1L : 0L);
         }
-
         autopilot.ifPresent(checks -> effects.putAll(checks.effects()));
         for (Work what : Work.values()) {
             long times = cluster.nodes().stream()
@@ -480,7 +477,6 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         effects.put("runs that an early loss has stopped", isStopped ? 1L : 0L);
         effects.put("further groups", groups.size() - 1L);
         effects.put("runs with slow clocks", environment.slowdown(groups.size()) > 1 ? 1L : 0L);
-
         effects.put(
                 "faults of the remote client",
                 nodes.remote().map(RemoteClient::faults).orElse(0L));

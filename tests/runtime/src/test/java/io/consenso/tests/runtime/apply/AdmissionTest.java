@@ -214,7 +214,6 @@ class AdmissionTest extends ClusterTest<StateMachine> {
 
     @Test
     void aBuildThatCannotDecodeItsLogLeavesNoSnapshotWhenItIsStopped() {
-
         PeerId only = start(1, 1);
         await(submit(only, "good"));
         cluster.crash(only);

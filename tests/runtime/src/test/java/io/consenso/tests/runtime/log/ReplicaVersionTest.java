@@ -79,7 +79,6 @@ class ReplicaVersionTest extends ReplicaTest {
 
     @Test
     void theVersionOfAnIdleMemberRisesAfterASlowReplay() {
-
         PeerId only = startOld(1, 0, 1);
         propose(only, "a");
         hooks(only).apply = _ -> node(only).takes(Duration.ofSeconds(30));

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
 /** Tests long ids and mistyped addresses. A transport that accepts every address stores them as release 0.2 did. */
 class IdAndAddressTest extends EngineTest {
     private static final String GROUP = "g";
-
     private static final PeerId A = PeerId.of("a");
     private static final PeerId B = PeerId.of("b");
     private static final PeerId C = PeerId.of("c");

@@ -305,7 +305,6 @@ class SurvivingReplicaTest extends ReplicaTest {
                 return survivor.continueAlone("alice");
             });
             restart(N3);
-
             assertThat(propose(N3, "after")).isEqualTo(21);
         }
     }

@@ -202,7 +202,6 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
     void aFillThatHasStoppedStartsOver() {
         stopWith(Release.of(
                 UNIQUE, MigrationStep.fill(2, USERS, USERS, (id, name) -> Map.of(id == 700 ? 1_200L : id, name))));
-
         Release corrected = Release.of(UNIQUE, MigrationStep.fill(2, USERS, USERS, (id, name) -> Map.of(id, name)));
         cluster.peers().forEach(peer -> deploy(peer, corrected));
         assertEnds(ROWS);

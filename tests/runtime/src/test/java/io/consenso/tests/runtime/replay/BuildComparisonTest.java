@@ -51,7 +51,6 @@ class BuildComparisonTest extends ArchivedGroupTest {
     void twoBuildsAreComparedWithEachOther() throws IOException {
         start(Stock::new);
         send("add a 1");
-
         try (var replay = archived().start(SCHEMA, new Stock("a"));
                 var old = archived().start(SCHEMA, new Stock())) {
             assertThat(replay.compareWith(old).command()).contains("add a 1");
@@ -120,7 +119,6 @@ class BuildComparisonTest extends ArchivedGroupTest {
 
     @Test
     void aDigestedChangeIsCompared() throws IOException {
-
         start(() -> digesting("old"));
         send("add a 1");
         try (var replay = archived().start(SCHEMA, digesting("new"));
