@@ -92,7 +92,7 @@ class TablesMutantTest {
             ofCache(
                     "cache-survives-drop",
                     "A dropped table has no cached rows.",
-                    "return tables.computeIfAbsent(family.getID(), id -> cache.newTable());",
+                    "return tables.computeIfAbsent(family.getID(), _ -> cache.newTable());",
                     byName("dropped")),
             ofCache(
                     "cache-survives-restore",
