@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.internal.disk.InspectableView;
 import io.consenso.internal.query.RunningQuery;
+import io.consenso.storage.rocksdb.internal.file.NativeCalls;
 import io.consenso.storage.rocksdb.internal.state.batch.FrozenRows;
 import io.consenso.storage.rocksdb.internal.state.batch.Scan;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
@@ -20,18 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
-/** A snapshot of RocksDB. Each read holds a lock, so that {@link #release} never frees what a native call uses. */
+/** A snapshot of RocksDB. {@link #release} waits for the running reads, so it never frees what a native call uses. */
 final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, InspectableView {
     private static final NavigableMap<byte[], byte[]> NO_WRITES = Collections.emptyNavigableMap();
 
-    private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
+    private final NativeCalls calls = new NativeCalls();
     private final StateDatabase database;
     private final Indexes indexes;
     private final long index;
@@ -41,7 +41,6 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
     private final ReadOptions snapshot;
     private final long putsBefore;
     private final boolean mayHaveStaleEntries;
-    private volatile boolean isReleased;
 
     SnapshotView(
             StateDatabase database,
@@ -83,15 +82,9 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
 
     @Override
     public byte @Nullable [] get(String family, byte[] key) {
-        lifecycle.readLock().lock();
-        try {
-            requireUnreleased();
-            byte[] value = database.get(snapshot, family, key);
-            RunningQuery.noteRead(value == null ? 0 : Row.size(key, value));
-            return value;
-        } finally {
-            lifecycle.readLock().unlock();
-        }
+        byte[] value = call(() -> database.get(snapshot, family, key));
+        RunningQuery.noteRead(value == null ? 0 : Row.size(key, value));
+        return value;
     }
 
     @Override
@@ -110,17 +103,11 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
 
             @Override
             public boolean read(KeyRange keys, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
-                lifecycle.readLock().lock();
-                try {
-                    requireUnreleased();
-                    boolean hasMore = database.read(snapshot, family, keys, rowsMax, target);
-                    RunningQuery.noteRead(target.stream()
-                            .mapToLong(row -> Row.size(row.getKey(), row.getValue()))
-                            .sum());
-                    return hasMore;
-                } finally {
-                    lifecycle.readLock().unlock();
-                }
+                boolean hasMore = call(() -> database.read(snapshot, family, keys, rowsMax, target));
+                RunningQuery.noteRead(target.stream()
+                        .mapToLong(row -> Row.size(row.getKey(), row.getValue()))
+                        .sum());
+                return hasMore;
             }
         };
         return Scan.of(stored, NO_WRITES, range);
@@ -162,30 +149,30 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
 
     @Override
     public List<String> familyNames() {
-        lifecycle.readLock().lock();
-        try {
-            requireUnreleased();
-            return database.familyNames(snapshot);
-        } finally {
-            lifecycle.readLock().unlock();
-        }
+        return call(() -> database.familyNames(snapshot));
     }
 
     @Override
-    public void release() {
-        lifecycle.writeLock().lock();
-        try {
-            isReleased = true;
-            database.release(snapshot);
-        } finally {
-            lifecycle.writeLock().unlock();
-        }
+    public synchronized void release() {
+        calls.close();
+        database.release(snapshot);
+    }
+
+    private <T extends @Nullable Object> T call(Supplier<T> read) {
+        RunningQuery.requireMayContinue();
+        return calls.run(read::get, () -> {
+            throw released();
+        });
     }
 
     private void requireUnreleased() {
         RunningQuery.requireMayContinue();
-        if (isReleased) {
-            throw new IllegalStateException("the view can be used only during the call that received it");
+        if (calls.isClosed()) {
+            throw released();
         }
+    }
+
+    private static IllegalStateException released() {
+        return new IllegalStateException("the view can be used only during the call that received it");
     }
 }

@@ -15,7 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ final class StaleEntries {
     /** The indexes that may have a sweep, in the order of their turns. */
     private final Deque<TableIndex<?, ?, ?>> swept = new ArrayDeque<>();
 
-    private final Queue<Run> reported = new ArrayBlockingQueue<>(REPORTS_MAX);
+    private final Queue<Run> reported = new ConcurrentLinkedQueue<>();
 
     /**
      * The latest puts into indexes. A command may put a live entry into a run after a scan has found that run stale. So
@@ -186,9 +186,11 @@ final class StaleEntries {
     }
 
     /** Notes that a range had only stale entries at a save point after so many {@link #puts()}. */
-    @SuppressWarnings("CheckReturnValue") // if the queue is full, a later scan reports the run again
     void report(TableIndex<?, ?, ?> index, KeyRange entries, long putsBefore) {
-        reported.offer(new Run(index.family(), entries, putsBefore));
+        // If the queue is full, a later scan reports the run again.
+        if (reported.size() < REPORTS_MAX) {
+            reported.add(new Run(index.family(), entries, putsBefore));
+        }
     }
 
     /** Deletes each reported run up to the first entry that was put into it since. Call it between commands. */

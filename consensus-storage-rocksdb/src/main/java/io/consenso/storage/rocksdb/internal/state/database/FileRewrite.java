@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
+import io.consenso.storage.rocksdb.internal.file.NativeCalls;
 import io.consenso.storage.rocksdb.internal.space.ManualCompactions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rocksdb.ColumnFamilyHandle;
@@ -34,7 +34,7 @@ public final class FileRewrite {
     private final ManualCompactions compactions;
     private final ColumnFamilies families;
     private final Collection<Long> snapshots;
-    private final Lock open;
+    private final NativeCalls calls;
 
     // Of the one erasure that runs.
     private long sequence;
@@ -45,20 +45,20 @@ public final class FileRewrite {
         void run() throws RocksDBException, IOException;
     }
 
-    /** @param open keeps the database from closing */
+    /** @param calls those for which the database waits before it closes */
     FileRewrite(
             RocksDB db,
             Path directory,
             ManualCompactions compactions,
             ColumnFamilies families,
             Collection<Long> snapshots,
-            Lock open) {
+            NativeCalls calls) {
         this.db = db;
         this.directory = directory;
         this.compactions = compactions;
         this.families = families;
         this.snapshots = snapshots;
-        this.open = open;
+        this.calls = calls;
     }
 
     /** Lets the next rewrite drop what the writes so far have deleted. */
@@ -204,17 +204,18 @@ public final class FileRewrite {
     }
 
     private void whileOpen(Work work) throws IOException {
-        open.lock();
+        calls.run(() -> run(work), () -> {
+            throw new IOException("the state is closed");
+        });
+    }
+
+    private boolean run(Work work) throws IOException {
         try {
-            if (!db.isOwningHandle()) {
-                throw new IOException("the state is closed");
-            }
             work.run();
+            return true;
         } catch (RocksDBException | IllegalArgumentException e) {
             // The second one reports a status that RocksDB's Java API does not know.
             throw new IOException("RocksDB has not rewritten its files; it may lack space: " + e.getMessage(), e);
-        } finally {
-            open.unlock();
         }
     }
 }

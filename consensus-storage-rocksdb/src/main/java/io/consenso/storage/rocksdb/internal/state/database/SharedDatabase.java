@@ -6,6 +6,7 @@ import io.consenso.ForeignText;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.internal.file.Logging;
+import io.consenso.storage.rocksdb.internal.file.NativeCalls;
 import io.consenso.storage.rocksdb.internal.state.budget.MemtableLimit;
 import io.consenso.storage.rocksdb.internal.state.budget.MemtableLimit.Memtable;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedFiles;
@@ -13,11 +14,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,8 @@ import org.slf4j.Logger;
  */
 final class SharedDatabase implements MetricSource {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);
-    private static final long WRITE_WAIT_MILLIS = 20;
+    private static final long WRITE_WAIT_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long POLL_NANOS = 100_000;
 
     private final RocksDB db;
     private final Path directory;
@@ -46,14 +47,15 @@ final class SharedDatabase implements MetricSource {
     private final MemtableLimit.@Nullable Account account;
     private final @Nullable SharedFiles files;
     private final Runnable fileLimitChanged = this::applyFileLimit;
+    private final NativeCalls calls = new NativeCalls();
 
-    /** Its write lock closes native objects. */
-    private final ReentrantReadWriteLock lifecycle = new ReentrantReadWriteLock();
+    /**
+     * No write begins while another thread holds this monitor. A flush or a change of options would queue behind a write,
+     * which RocksDB may stall for any time. It is no {@code Lock}, for the reason that {@link NativeCalls} gives.
+     */
+    private final Object nextWrite = new Object();
 
-    /** A flush or a change of options queues behind a write, which RocksDB may stall for any time. */
-    private final ReentrantLock writing = new ReentrantLock();
-
-    private boolean hasLeft;
+    private volatile boolean isWriting;
     private volatile boolean hasFlushed;
     private volatile int fileCount;
     private volatile int fileLimit;
@@ -76,11 +78,13 @@ final class SharedDatabase implements MetricSource {
 
     /** Writes a batch whose rows take at most so many bytes in a memtable. */
     void write(WriteOptions options, WriteBatch batch, long bytes) throws RocksDBException {
-        writing.lock();
+        synchronized (nextWrite) {
+            isWriting = true;
+        }
         try {
             db.write(options, batch);
         } finally {
-            writing.unlock();
+            isWriting = false;
         }
         if (account != null) {
             account.written(bytes);
@@ -176,18 +180,12 @@ final class SharedDatabase implements MetricSource {
 
     /** Returns false if the call has failed, or if a write is stalled. */
     private boolean betweenWrites(Call<Boolean> call) {
-        try {
-            if (!writing.tryLock() && !writing.tryLock(WRITE_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
-                return false;
+        long began = System.nanoTime();
+        synchronized (nextWrite) {
+            while (isWriting && System.nanoTime() - began < WRITE_WAIT_NANOS) {
+                LockSupport.parkNanos(POLL_NANOS);
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-        try {
-            return call(call, false);
-        } finally {
-            writing.unlock();
+            return !isWriting && call(call, false);
         }
     }
 
@@ -199,40 +197,29 @@ final class SharedDatabase implements MetricSource {
 
     /** Runs a call while no native object can be closed. Returns {@code otherwise} if it fails or the database is closed. */
     <T> T call(Call<T> call, T otherwise) {
-        lifecycle.readLock().lock();
         try {
-            return hasLeft ? otherwise : call.run();
+            return calls.run(call::run, () -> otherwise);
         } catch (RocksDBException | IllegalArgumentException e) {
             // The second one reports a status that RocksDB's Java API does not know, such as that of a dropped family.
             LOG.debug("a call of the budget, the metrics or a prefetch failed in {}", directory, e);
             return otherwise;
-        } finally {
-            lifecycle.readLock().unlock();
         }
     }
 
-    /** Closes the handle of a family that is not current any more. */
+    /** Closes the handle of a family that is not current any more. Later calls cannot find it, so only the running ones matter. */
     void close(ColumnFamilyHandle family) {
-        exclusively(family::close);
+        calls.awaitRunning();
+        family.close();
     }
 
     /** Ends all use by other threads. Call it before the database is closed. */
     void detach() {
-        exclusively(() -> hasLeft = true);
+        calls.close();
         if (account != null) {
             account.close();
         }
         if (files != null) {
             files.report(fileLimitChanged, 0);
-        }
-    }
-
-    private void exclusively(Runnable action) {
-        lifecycle.writeLock().lock();
-        try {
-            action.run();
-        } finally {
-            lifecycle.writeLock().unlock();
         }
     }
 }

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.internal.state.database;
 
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
+import io.consenso.storage.rocksdb.internal.file.NativeCalls;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
 import io.consenso.storage.rocksdb.internal.space.ManualCompactions;
 import io.consenso.storage.rocksdb.internal.space.SpaceBudget.Use;
@@ -30,8 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -46,8 +45,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The open RocksDB of a state machine. A native call on a closed object crashes the JVM. So each call holds a read lock,
- * and {@link #close} takes the write lock. After the first error of RocksDB, every call throws {@link IOError}.
+ * The open RocksDB of a state machine. A native call on a closed object crashes the JVM. So {@link #close} waits for
+ * the running {@link NativeCalls}. After the first error of RocksDB, every call throws {@link IOError}.
  */
 public final class StateDatabase {
     /** The column family that every database has. It keeps the version of the group, and where tables have moved. */
@@ -65,7 +64,7 @@ public final class StateDatabase {
     private static final long BYTES_BETWEEN_CHECKS = 256 << 10;
     private static final long QUICK_FLUSH_BYTES = 4 << 20;
 
-    private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
+    private final NativeCalls calls = new NativeCalls();
     private final Path directory;
     private final Set<String> named;
     private final NativeSettings options;
@@ -86,7 +85,7 @@ public final class StateDatabase {
     private final DiskWaits waits;
     private final CacheWarmer warmer;
     private volatile @Nullable IOException failure;
-    private boolean isClosed;
+    private boolean isFreed;
     private long uncheckedBytes;
     private long uncapturedBytes;
 
@@ -128,7 +127,7 @@ public final class StateDatabase {
         }
         background = new RangeCompactions(db, compactions, options, families, snapshots.values());
         ranges = new StoredRanges(db, families, latest, writes, snapshots.values(), background);
-        rewrite = new FileRewrite(db, directory, compactions, families, snapshots.values(), lifecycle.readLock());
+        rewrite = new FileRewrite(db, directory, compactions, families, snapshots.values(), calls);
         cached = new CachedRows(db, options.rowCache());
         waits = new DiskWaits(db);
         warmer = new CacheWarmer(db, options, families, ranges, latest, cached);
@@ -285,13 +284,11 @@ public final class StateDatabase {
      * but only for a family that is never dropped.
      */
     public List<Map.Entry<byte[], byte[]>> readUncached(String family, byte[] from, int bytes) {
-        lifecycle.readLock().lock();
-        try {
-            ColumnFamilyHandle handle = isClosed ? null : families.find(null, family);
-            return handle == null ? List.of() : call(() -> ScanBatch.readUncached(db, handle, from, bytes));
-        } finally {
-            lifecycle.readLock().unlock();
-        }
+        Call<List<Map.Entry<byte[], byte[]>>> read = () -> {
+            ColumnFamilyHandle handle = families.find(null, family);
+            return handle == null ? List.of() : ScanBatch.readUncached(db, handle, from, bytes);
+        };
+        return calls.run(() -> runIfIntact(read), List::of);
     }
 
     /**
@@ -421,17 +418,18 @@ public final class StateDatabase {
 
     /** Does nothing the second time, but two threads must not release the same snapshot at once. */
     public void release(ReadOptions reads) {
-        lifecycle.readLock().lock();
-        try {
-            if (snapshots.containsKey(reads)) {
-                db.releaseSnapshot(reads.snapshot());
-                snapshots.remove(reads);
-                families.unpin(reads);
-                reads.close();
-            }
-        } finally {
-            lifecycle.readLock().unlock();
+        calls.run(() -> free(reads), () -> false);
+    }
+
+    private boolean free(ReadOptions reads) {
+        boolean isOpen = snapshots.containsKey(reads);
+        if (isOpen) {
+            db.releaseSnapshot(reads.snapshot());
+            snapshots.remove(reads);
+            families.unpin(reads);
+            reads.close();
         }
+        return isOpen;
     }
 
     /** Flushes in the background, if much was written since the last capture. Returns whether it does. */
@@ -480,19 +478,19 @@ public final class StateDatabase {
     }
 
     private <T extends @Nullable Object> T call(Call<T> call) {
-        lifecycle.readLock().lock();
+        return calls.run(() -> runIfIntact(call), () -> {
+            throw new IllegalStateException("the state in " + directory + " is closed");
+        });
+    }
+
+    private <T extends @Nullable Object> T runIfIntact(Call<T> call) {
         try {
-            if (isClosed) {
-                throw new IllegalStateException("the state in " + directory + " is closed");
-            }
             requireIntact();
             return call.run();
         } catch (RocksDBException | IOException e) {
             var first = new IOException("RocksDB failed in " + directory + ": " + e.getMessage(), e);
             failure = first;
             throw new IOError(first);
-        } finally {
-            lifecycle.readLock().unlock();
         }
     }
 
@@ -517,21 +515,17 @@ public final class StateDatabase {
     }
 
     /** Closes without a flush. Errors do not matter, because the directory is deleted next. */
-    public void close() {
+    public synchronized void close() {
         compactions.stop();
-        lifecycle.writeLock().lock();
-        try {
-            if (!isClosed) {
-                isClosed = true;
-                space.detach();
-                background.stop();
-                families.shared().detach();
-                snapshots.keySet().forEach(this::release);
-                db.close();
-                options.close();
-            }
-        } finally {
-            lifecycle.writeLock().unlock();
+        calls.close();
+        if (!isFreed) {
+            isFreed = true;
+            space.detach();
+            background.stop();
+            families.shared().detach();
+            snapshots.keySet().forEach(this::free);
+            db.close();
+            options.close();
         }
     }
 }

@@ -12,6 +12,10 @@
  *       ManualCompactions}.
  *   <li>{@code multiGetAsList} returns null for a damaged row. Use {@code get}, which throws.
  * </ul>
+ *
+ * <p>Queries and commands call this package on their own stack, which may overflow in any method. So code that they reach
+ * takes no lock of {@code java.util.concurrent}, not even inside a blocking queue. It uses {@code synchronized}, which the
+ * JVM releases itself, or {@code NativeCalls}.
  */
 @NullMarked
 package io.consenso.storage.rocksdb.internal.state.database;
