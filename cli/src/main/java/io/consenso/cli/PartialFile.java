@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.OwnerFiles;
 import io.consenso.storage.rocksdb.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -40,10 +41,10 @@ final class PartialFile implements Closeable {
         // The name of the target may leave no room for a suffix.
         String stem = name.getBytes(StandardCharsets.UTF_8).length <= STEM_BYTES_MAX ? name : "backup";
         try {
-            return Files.createFile(target.resolveSibling(stem + ".partial"));
+            return OwnerFiles.createFile(target.resolveSibling(stem + ".partial"));
         } catch (FileAlreadyExistsException _) {
             String random = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
-            return Files.createFile(target.resolveSibling(stem + "." + random + ".partial"));
+            return OwnerFiles.createFile(target.resolveSibling(stem + "." + random + ".partial"));
         }
     }
 

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -43,6 +44,22 @@ class BackupFileTest {
             return backup;
         });
         assertOnlyBackup(1);
+    }
+
+    @Test
+    void aBackupIsPrivateFromItsFirstByteAndItsDirectoryIsUnchanged() throws IOException {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(Files.createFile(file.path()), PosixFilePermissions.fromString("rw-r--r--"));
+        file.replace(out -> {
+            assertThat(rights(directory.resolve("b.backup.partial"))).isEqualTo("rw-------");
+            return write(1, CONTENT, out);
+        });
+        assertThat(rights(file.path())).isEqualTo("rw-------");
+        assertThat(rights(directory)).isEqualTo("rwxr-xr-x");
+    }
+
+    private static String rights(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.consenso.spi;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.OwnerFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,9 +17,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -27,6 +30,8 @@ import java.util.stream.Stream;
 final class DirectoryArchiveStore implements ArchiveStore {
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
     private static final int ATTEMPTS_MAX = 20;
+    private static final String PARTIAL = ".partial";
+    private static final String HISTORIES = "histories";
 
     private final Path root;
 
@@ -37,7 +42,7 @@ final class DirectoryArchiveStore implements ArchiveStore {
 
     DirectoryArchiveStore(Path root) {
         this.root = root.toAbsolutePath();
-        partial = this.root.resolve(".partial");
+        partial = this.root.resolve(PARTIAL);
     }
 
     @Override
@@ -49,7 +54,8 @@ final class DirectoryArchiveStore implements ArchiveStore {
         requireVolume();
         Path temporary = partial.resolve(UUID.randomUUID().toString());
         try {
-            try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
+            try (FileOutputStream out =
+                    new FileOutputStream(OwnerFiles.createFile(temporary).toFile())) {
                 content.writeTo(out);
                 out.getFD().sync();
             }
@@ -71,7 +77,15 @@ final class DirectoryArchiveStore implements ArchiveStore {
                 Files.deleteIfExists(partial.resolve(name));
             }
         }
+        restrict();
         hasWritten = true;
+    }
+
+    /** The directory may also have files of other programs. The archive lists its own folders in {@code histories}. */
+    private void restrict() throws IOException {
+        Set<String> ours = new HashSet<>(names(root.resolve(HISTORIES)));
+        ours.addAll(List.of(HISTORIES, PARTIAL));
+        OwnerFiles.restrict(root, ours::contains);
     }
 
     private void requireVolume() throws IOException {
@@ -102,7 +116,7 @@ final class DirectoryArchiveStore implements ArchiveStore {
         if (!Files.isDirectory(directory)) {
             create(parent(directory));
             try {
-                Files.createDirectory(directory);
+                OwnerFiles.createDirectory(directory);
             } catch (FileAlreadyExistsException e) {
                 if (Files.isRegularFile(directory)) {
                     throw new IOException(directory + " is not a directory", e);

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.Internal;
+import io.consenso.OwnerFiles;
 import io.consenso.storage.rocksdb.internal.file.BusyFiles;
 import io.consenso.storage.rocksdb.internal.file.Platform;
 import java.io.FileDescriptor;
@@ -89,15 +90,24 @@ public final class DurableFiles {
 
     /**
      * Creates the directory and its missing parents, durably. An existing directory is synced too, because the process
-     * that created it may have crashed before that.
+     * that created it may have crashed before that. A new directory is {@linkplain OwnerFiles private}. Its parents are
+     * not, because other programs may use them.
      */
     public static void createDirectories(Path directory) throws IOException {
+        create(directory, true);
+    }
+
+    private static void create(Path directory, boolean isPrivate) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
         if (!Files.isDirectory(directory)) {
             if (parent != null) {
-                createDirectories(parent);
+                create(parent, false);
             }
-            Files.createDirectories(directory);
+            if (isPrivate) {
+                OwnerFiles.createDirectoryIfMissing(directory);
+            } else {
+                Files.createDirectories(directory);
+            }
             syncParent(directory);
             return;
         }

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.files;
 
 import io.consenso.ForeignText;
+import io.consenso.OwnerFiles;
 import io.consenso.spi.StateDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -111,8 +112,8 @@ public final class StateFiles {
     }
 
     /**
-     * Creates an absolute directory with its parents, durably. The deepest directory that exists may be one whose name a
-     * killed process has not synced.
+     * Creates an absolute directory with its parents, durably and private. The deepest directory that exists may be one
+     * whose name a killed process has not synced.
      */
     public static void create(Path directory, StateDisk disk) throws IOException {
         Path parent = directory.getParent();
@@ -120,8 +121,7 @@ public final class StateFiles {
             return;
         } else if (!Files.isDirectory(directory)) {
             create(parent, disk);
-            // Another thread may be faster.
-            Files.createDirectories(directory);
+            OwnerFiles.createDirectoryIfMissing(directory);
         } else if (!Files.isWritable(parent) || !Files.isReadable(parent)) {
             return;
         }

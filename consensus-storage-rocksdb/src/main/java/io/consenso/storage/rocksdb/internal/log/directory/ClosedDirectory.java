@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.log.directory;
 
+import io.consenso.OwnerFiles;
 import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.UnusableStorageException;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
@@ -92,7 +93,7 @@ public final class ClosedDirectory {
 
     /** Creates a new subdirectory for data that is moved aside. */
     public static Path createAside(Path directory, String prefix) throws IOException {
-        Path aside = Files.createDirectory(directory.resolve(prefix + System.currentTimeMillis()));
+        Path aside = OwnerFiles.createDirectory(directory.resolve(prefix + System.currentTimeMillis()));
         DurableFiles.syncDirectory(directory);
         return aside;
     }

@@ -7,6 +7,7 @@ import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.UnusableStorageException;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.Logging;
+import io.consenso.storage.rocksdb.internal.log.directory.DirectoryRights;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
 import io.consenso.storage.rocksdb.internal.log.journal.GroupChange;
 import io.consenso.storage.rocksdb.internal.log.journal.Journal;
@@ -48,6 +49,8 @@ public record IncarnationStart(
         if (!budget.allows(SpaceBudget.Use.CLEANUP, 0)) {
             keepBlockForNextStart();
         }
+        // The stamp covers the time at which the attributes of STORAGE last changed, so it comes last.
+        DirectoryRights.restrict(directory);
         opened.mark().stamp();
     }
 
