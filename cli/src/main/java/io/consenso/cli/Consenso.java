@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
         name = "consenso",
         description = "Inspects and changes a Consenso group. The offline commands need a stopped node.",
         subcommands = {
+            SecretCommand.class,
             StatusCommand.class,
             StatusCommand.Watch.class,
             CheckCommand.class,
@@ -64,7 +65,7 @@ import picocli.CommandLine.Command;
             "6:get: a key was not found"
         },
         footer =
-                "%nThe variables CONSENSO_AT, CONSENSO_GROUP, CONSENSO_CLUSTER, CONSENSO_TLS and%nCONSENSO_TIMEOUT replace the options with these names.")
+                "%nThe variables CONSENSO_AT, CONSENSO_GROUP, CONSENSO_CLUSTER,%nCONSENSO_SECRET_FILE, CONSENSO_TLS, CONSENSO_INSECURE and CONSENSO_TIMEOUT%nreplace the options with these names.")
 public final class Consenso {
     static final int FAILED = 1;
     static final int USAGE = 2;
@@ -102,7 +103,7 @@ public final class Consenso {
         }
         addHelp(line);
         Arguments.addVersion(line.getCommandSpec());
-        line.getSubcommands().values().forEach(Consenso::addHelp);
+
         Arguments.configure(line, TimeUnit.SECONDS);
         // This command of picocli takes no values, and its help consists of variables.
         line.getSubcommands().values().stream()
@@ -122,6 +123,7 @@ public final class Consenso {
         if (command.getCommandSpec().findOption("--help") == null) {
             command.getCommandSpec().addOption(Arguments.helpOption());
         }
+        command.getSubcommands().values().forEach(Consenso::addHelp);
     }
 
     private static int report(Throwable failure, CommandLine command) {

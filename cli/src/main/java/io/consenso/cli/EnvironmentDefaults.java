@@ -17,7 +17,8 @@ import picocli.CommandLine.ParameterException;
 /** Takes the options that are left out from environment variables. */
 record EnvironmentDefaults(Map<String, String> environment) implements IDefaultValueProvider {
     private static final String PREFIX = "CONSENSO_";
-    private static final Set<String> OPTIONS = Set.of("--at", "--group", "--cluster", "--tls", "--timeout");
+    private static final Set<String> OPTIONS =
+            Set.of("--at", "--group", "--cluster", "--secret-file", "--tls", "--insecure", "--timeout");
 
     /** Returns null also for a blank variable, because that is how many tools unset one. */
     @Override
@@ -30,7 +31,7 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
     }
 
     private static String variable(OptionSpec option) {
-        return PREFIX + option.longestName().substring(2).toUpperCase(Locale.ROOT);
+        return PREFIX + option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /** Returns the failure, with the name of the variable if that has the wrong value. */

@@ -22,11 +22,20 @@ final class NetworkOptions {
             description = "The cluster in the options of the nodes. Unless set, that of the directory, or 'default'.")
     private String cluster;
 
+    @Option(names = "--secret-file", paramLabel = "FILE", description = "The secret of the cluster, or a client key.")
+    private Path secretFile;
+
     @Option(
             names = "--tls",
             paramLabel = "DIR",
-            description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12.")
+            description = "In place of a secret: a directory with ca.crt, and tls.crt and tls.key or tls.p12.")
     private Path tls;
+
+    @Option(
+            names = "--insecure",
+            fallbackValue = "true",
+            description = "Allows connections without TLS beyond loopback.")
+    private boolean insecure;
 
     NettyTransport bind(NettyOptions.Builder options) throws IOException {
         return bind(options, DEFAULT_CLUSTER);
@@ -34,9 +43,15 @@ final class NetworkOptions {
 
     /** Uses the stored cluster unless another one is named, because a transport and its storage may differ in it. */
     NettyTransport bind(NettyOptions.Builder options, String storedCluster) throws IOException {
-        if (tls != null) {
+        if (secretFile != null && tls != null) {
+            throw new IllegalArgumentException(
+                    "give only one of --secret-file (CONSENSO_SECRET_FILE) and --tls (CONSENSO_TLS)");
+        } else if (secretFile != null) {
+            options.secretFile(secretFile);
+        } else if (tls != null) {
             options.tls(TlsOptions.in(tls));
         }
+        options.insecure(insecure);
         return NettyTransport.bind(options.cluster(cluster.equals(DEFAULT_CLUSTER) ? storedCluster : cluster)
                 .build());
     }

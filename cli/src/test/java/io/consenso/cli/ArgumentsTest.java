@@ -48,6 +48,16 @@ class ArgumentsTest {
     }
 
     @Test
+    void theCredentialComesFromTheEnvironmentToo() {
+        assertThat(value("--insecure", "members")).isEqualTo(false);
+        environment.putAll(Map.of("CONSENSO_SECRET_FILE", "/etc/secret", "CONSENSO_INSECURE", "true"));
+
+        assertThat(value("--secret-file", "members")).isEqualTo(Path.of("/etc/secret"));
+        assertThat(value("--insecure", "members")).isEqualTo(true);
+        assertThat(value("--insecure", "members", "--insecure")).isEqualTo(true);
+    }
+
+    @Test
     void aTildeIsTheHomeDirectory() {
         environment.put("CONSENSO_TLS", "~/tls");
         assertThat((Path) value("--tls", "members")).isAbsolute().hasFileName("tls");

@@ -329,6 +329,28 @@ class LogCommandTest {
     }
 
     @Test
+    void withASecretOnlyAnAdministratorReads() throws Exception {
+        assertThat(nodes.run(0, "secret create DIR/secret"))
+                .contains("CONSENSO_SECRET_FILE")
+                .doesNotContain("consenso-secret");
+        assertThat(nodes.run(1, "secret create DIR/secret")).contains("exists already");
+        assertThat(nodes.run(1, "secret create DIR/missing/secret")).contains("directory of");
+        assertThat(nodes.run(2, "secret")).contains("subcommand");
+        nodes.run(0, "secret client-key DIR/key --secret-file=DIR/secret");
+        try (Node node = node(network().secretFile(directory.resolve("secret")))) {
+            start(node, "private");
+
+            assertThat(nodes.run(0, "log @a --timeout=1m --secret-file=DIR/secret"))
+                    .contains("private");
+            assertThat(nodes.run(1, "log @a --timeout=1m --secret-file=DIR/key"))
+                    .contains("no certificate of an administrator");
+            assertThat(nodes.run(1, "log @a --timeout=1m")).contains("requires TLS");
+            assertThat(nodes.run(2, "log @a --secret-file=DIR/secret --tls=DIR"))
+                    .contains("only one of");
+        }
+    }
+
+    @Test
     void withTlsOnlyAnAdministratorReads() throws Exception {
         Path tls = directory.resolve("tls");
         assertThat(new ProcessBuilder("../examples/certificates", tls.toString(), "a", "admin", "client")

@@ -77,6 +77,16 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public boolean authenticates() {
+        return transport.authenticates();
+    }
+
+    @Override
+    public boolean isAdministrator(PeerId client) {
+        return transport.isAdministrator(client);
+    }
+
+    @Override
     public boolean mayAdminister(PeerId client) {
         return transport.mayAdminister(client);
     }
@@ -137,8 +147,8 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
-    public Optional<String> certificateProblem() {
-        return transport.certificateProblem();
+    public List<String> advice() {
+        return transport.advice();
     }
 
     @Override

@@ -489,8 +489,8 @@ public final class ReplicaOptions {
         }
 
         /**
-         * Sets whether remote clients and the {@code consenso} command may use the group. Without TLS, every program
-         * that can connect may then read and change it. Set the same on all members. Default: false.
+         * Sets whether remote clients may use the group. An administrator with a credential, such as the {@code consenso}
+         * command with the secret, always may. Set the same on all members. Default: false.
          */
         public Builder servesClients(boolean serves) {
             servesClients = serves;

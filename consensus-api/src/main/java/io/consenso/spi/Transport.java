@@ -113,7 +113,20 @@ public interface Transport extends Closeable {
         return Map.of();
     }
 
-    /** Returns whether this client may change groups and read their snapshots. By default, all may. */
+    /** Returns whether callers can prove who they are, for example with TLS. It never changes. By default, false. */
+    default boolean authenticates() {
+        return false;
+    }
+
+    /**
+     * Returns whether this client has proved that it is an administrator. It then reaches every group, even one without
+     * {@code servesClients}. Only a transport that {@link #authenticates} is asked. By default, false.
+     */
+    default boolean isAdministrator(PeerId client) {
+        return false;
+    }
+
+    /** Returns whether this client may change the groups that serve it, and read their snapshots. By default, all may. */
     default boolean mayAdminister(PeerId client) {
         return true;
     }
@@ -192,11 +205,11 @@ public interface Transport extends Closeable {
     }
 
     /**
-     * Returns why this process does not use its renewed certificate, with the remedy. Replicas show the text as advice.
-     * Never blocks. By default, no problem is known.
+     * Returns what the operator should correct, such as a renewed certificate that cannot be used. Replicas show each text
+     * as advice. Never blocks. By default, there is none.
      */
-    default Optional<String> certificateProblem() {
-        return Optional.empty();
+    default List<String> advice() {
+        return List.of();
     }
 
     /** Returns when the certificate of this process expires, if it has one. By default, it has none. */

@@ -9,6 +9,7 @@ import io.consenso.transport.netty.internal.flow.FrameBuffers;
 import io.consenso.transport.netty.internal.thread.CpuQuota;
 import io.consenso.transport.netty.internal.wire.WireFormat;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Addresses, timeouts and limits of a {@link NettyTransport}. */
 public final class NettyOptions {
     private static final int MIB = 1 << 20;
+
+    private static final String SECRET_VARIABLE = "CONSENSO_SECRET_FILE";
 
     private final Builder set;
 
@@ -154,9 +157,17 @@ public final class NettyOptions {
         return set.tlsKeys;
     }
 
-    /** Returns whether {@link Builder#tls} or {@link Builder#tlsKeys} is set. */
+    public Optional<Path> secretFile() {
+        return set.secretFile;
+    }
+
+    public boolean insecure() {
+        return set.insecure;
+    }
+
+    /** Returns whether there is a credential: {@link Builder#secretFile}, {@link Builder#tls} or {@link Builder#tlsKeys}. */
     public boolean usesTls() {
-        return set.tls.isPresent() || set.tlsKeys.isPresent();
+        return set.secretFile.isPresent() || set.tls.isPresent() || set.tlsKeys.isPresent();
     }
 
     public Optional<Supplier<char[]>> tlsPassword() {
@@ -195,6 +206,8 @@ public final class NettyOptions {
                 set.polling,
                 set.isPollingSet,
                 set.isClient,
+                set.secretFile,
+                set.insecure,
                 set.tls,
                 set.tlsKeys,
                 set.tlsPassword,
@@ -218,6 +231,10 @@ public final class NettyOptions {
         private Duration polling = Duration.ofNanos(200_000);
         private boolean isPollingSet;
         private boolean isClient;
+        private Optional<Path> secretFile = Optional.ofNullable(System.getenv(SECRET_VARIABLE))
+                .filter(name -> !name.isBlank())
+                .map(Path::of);
+        private boolean insecure;
         private Optional<TlsOptions> tls = Optional.empty();
         private Optional<Callable<TlsKeys>> tlsKeys = Optional.empty();
         private Optional<Supplier<char[]>> tlsPassword = Optional.empty();
@@ -313,20 +330,45 @@ public final class NettyOptions {
             return this;
         }
 
-        /** Encrypts and authenticates all connections. Set it on all members and clients. Default: plain TCP. */
+        /**
+         * Encrypts and authenticates all connections with the secret of the cluster. A remote client may have a client key
+         * instead. {@link ClusterSecret} creates both files. The transport reads the file again each second. Of this, {@link
+         * #tls} and {@link #tlsKeys}, the last call counts. Default: the file that the environment variable {@code
+         * CONSENSO_SECRET_FILE} names, if it is set.
+         */
+        public Builder secretFile(Path file) {
+            secretFile = Optional.of(file);
+            tls = Optional.empty();
+            tlsKeys = Optional.empty();
+            return this;
+        }
+
+        /**
+         * Sets whether connections without TLS are allowed beyond loopback. Any program that reaches a node can then read
+         * and change all groups. A transport that also has a credential prefers TLS, and accepts and makes both kinds of
+         * connection, so that a running cluster can turn TLS on one node at a time. Default: false.
+         */
+        public Builder insecure(boolean allowsPlain) {
+            insecure = allowsPlain;
+            return this;
+        }
+
+        /** Encrypts and authenticates all connections with certificates of your own, in place of a secret. Default: none. */
         public Builder tls(TlsOptions files) {
+            secretFile = Optional.empty();
             tls = Optional.of(files);
             tlsKeys = Optional.empty();
             return this;
         }
 
         /**
-         * Encrypts and authenticates all connections with keys from memory. Of this and {@link #tls}, the last call
-         * counts. The transport calls the source at its start, and then each second on a thread that may block. Changes
+         * Encrypts and authenticates all connections with keys from memory. They replace a secret and the files
+         * of {@link #tls}. The transport calls the source at its start, and then each second on a thread that may block. Changes
          * apply to new connections. If a later call throws, or its keys are unusable, the transport warns and keeps the
          * previous ones. Default: none.
          */
         public Builder tlsKeys(Callable<TlsKeys> source) {
+            secretFile = Optional.empty();
             tlsKeys = Optional.of(source);
             tls = Optional.empty();
             return this;

@@ -16,6 +16,7 @@ import io.consenso.transport.netty.internal.connection.Dialer;
 import io.consenso.transport.netty.internal.connection.Endpoint;
 import io.consenso.transport.netty.internal.connection.Link;
 import io.consenso.transport.netty.internal.connection.Listener;
+import io.consenso.transport.netty.internal.connection.PlainConnections;
 import io.consenso.transport.netty.internal.connection.Route;
 import io.consenso.transport.netty.internal.connection.ServerTracker;
 import io.consenso.transport.netty.internal.flow.ConnectionLimit;
@@ -24,6 +25,7 @@ import io.consenso.transport.netty.internal.report.RateLimitedLog;
 import io.consenso.transport.netty.internal.thread.CpuQuota;
 import io.consenso.transport.netty.internal.thread.EventLoops;
 import io.consenso.transport.netty.internal.thread.LoopThread;
+import io.consenso.transport.netty.internal.tls.SecretSource;
 import io.consenso.transport.netty.internal.tls.Tls;
 import io.consenso.transport.netty.internal.tls.TlsFiles;
 import io.netty.bootstrap.ServerBootstrap;
@@ -52,14 +54,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries frames over TCP. Any two peers share one connection for all of their groups. The one with the smaller id
  * makes it, and makes it again, after a pause, whenever it is lost. If it does not, for example because it does not know
  * the other's address, the other one does. Each connection begins with a handshake in which both sides check cluster,
- * protocol version and identity. A second process with the same id is refused while the first one answers. Without
- * {@link NettyOptions.Builder#tls}, there is neither encryption nor proof of identity.
+ * protocol version and identity. A second process with the same id is refused while the first one answers. Beyond
+ * loopback, a transport needs a credential, usually {@link NettyOptions.Builder#secretFile}, and then uses mutual TLS.
  *
  * <p>Addresses have the form {@code host:port}, with an IPv6 address in brackets.
  *
@@ -129,7 +132,8 @@ public final class NettyTransport implements Transport {
      * Listens, unless the options are those of a client, and starts connecting to the peers.
      *
      * @throws java.net.BindException if the address cannot be used; the message names it
-     * @throws IOException if the files or keys for TLS cannot be used, or if the class path mixes versions of Netty
+     * @throws IOException if an address beyond loopback needs a credential, if the credential cannot be used, or if the
+     *     class path mixes versions of Netty
      */
     public static NettyTransport bind(NettyOptions options) throws IOException {
         NettyVersions.check(
@@ -177,7 +181,8 @@ public final class NettyTransport implements Transport {
     private static Optional<TlsFiles.Source> keys(NettyOptions options) {
         return options.tls()
                 .<TlsFiles.Source>map(paths -> () -> TlsFiles.read(paths))
-                .or(() -> options.tlsKeys().map(TlsKeys::asFiles));
+                .or(() -> options.tlsKeys().map(TlsKeys::asFiles))
+                .or(() -> options.secretFile().map(file -> new SecretSource(file, options)));
     }
 
     /** Returns an executor for name lookups and for reading files. It has no threads while it is idle. */
@@ -313,18 +318,32 @@ public final class NettyTransport implements Transport {
         return found;
     }
 
-    /** With TLS, returns true only while the other side is connected with the valid certificate of an administrator. */
     @Override
-    public boolean mayAdminister(PeerId client) {
-        return link(client) != null
-                && endpoint.tls()
-                        .map(tls -> tls.administrators().contains(client))
-                        .orElse(true);
+    public boolean authenticates() {
+        return endpoint.tls().isPresent();
     }
 
     @Override
-    public Optional<String> certificateProblem() {
-        return endpoint.tls().flatMap(Tls::problem);
+    public boolean isAdministrator(PeerId client) {
+        return endpoint.tls()
+                .filter(tls -> tls.admitted().isAdministrator(client))
+                .isPresent();
+    }
+
+    /** Returns true for an administrator, and for a connection without TLS, on which nobody can prove a role. */
+    @Override
+    public boolean mayAdminister(PeerId client) {
+        Link link = link(client);
+        return link != null && (!authenticates() || link.isPlain() || isAdministrator(client));
+    }
+
+    @Override
+    public List<String> advice() {
+        return Stream.of(
+                        PlainConnections.advice(endpoint, localAddress()),
+                        endpoint.tls().flatMap(Tls::problem))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Returns when the certificate that new connections use expires, or one of its chain if that is earlier. */

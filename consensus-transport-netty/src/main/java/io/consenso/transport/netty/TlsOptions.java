@@ -13,8 +13,8 @@ import java.util.Optional;
  * NettyOptions.Builder#tlsPassword}, or the first line of the file {@code tls.password} beside the store.
  *
  * <p>A URI among the subject alternative names of a certificate says what its owner may do: {@code consenso:member:ID}
- * for the member with this id, {@code consenso:admin} for an administrator. Any other certificate is that of a client.
- * Host names are not checked.
+ * for the member with this id, {@code consenso:admin} for an administrator, and {@code consenso:client} for a client. A
+ * certificate without such a URI counts as none. Host names are not checked.
  *
  * @param trusted the certificates of the authorities
  * @param identity the certificate and the key of this process; optional only for clients

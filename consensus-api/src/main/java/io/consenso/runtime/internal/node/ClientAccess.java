@@ -33,10 +33,15 @@ public final class ClientAccess {
         restrictions.compute(group, (_, _) -> isServed);
     }
 
-    /** Passes the frames of the clients of a group to its replica. */
-    public void serve(String group, Transport.Receiver server) {
-        Predicate<PeerId> isServed = restrictions.get(group);
-        Transport.Receiver receiver = isServed == null ? server : new Restricted(server, isServed);
+    /**
+     * Passes the frames of the clients of a group to its replica. Administrators are always served.
+     *
+     * @param servesClients whether other clients are served too, if they pass the test of {@link #restrict}
+     */
+    public void serve(String group, Transport.Receiver server, boolean servesClients) {
+        Predicate<PeerId> isServed = servesClients ? restrictions.get(group) : _ -> false;
+        Transport.Receiver receiver =
+                isServed == null ? server : new Restricted(server, isServed.or(transport::isAdministrator));
         transport.subscribe(Transport.FROM_CLIENT + group, receiver);
         servers.put(group, receiver);
     }

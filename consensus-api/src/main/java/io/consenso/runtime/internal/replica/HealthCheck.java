@@ -117,7 +117,7 @@ record HealthCheck(
     }
 
     private void addAdviceOfFeatures(List<String> found) {
-        context.transport().certificateProblem().ifPresent(found::add);
+        found.addAll(context.transport().advice());
         parts.features.clocks.advice().text().ifPresent(found::add);
         parts.features.migrations.advice().ifPresent(found::add);
         parts.features.effects.consumers().advice().ifPresent(found::add);

@@ -135,12 +135,13 @@ final class ReplicaAssembly {
         MemberCalls members = new MemberCalls(served, loop, loop.router());
         members.start();
         calls = Optional.of(members);
-        clients = context.options().servesClients()
+        boolean servesClients = context.options().servesClients();
+        clients = servesClients || context.transport().authenticates()
                 ? Optional.of(new ClientServer(
                         served, loop, loop.requests(), loop.router(), snapshots.server(), members, admission))
                 : Optional.empty();
         clients.ifPresent(features.clientNotices::sendThrough);
-        clients.ifPresent(server -> context.node().addresses().clients().serve(context.group(), server));
+        clients.ifPresent(server -> context.node().addresses().clients().serve(context.group(), server, servesClients));
         try {
             // After all else that can fail, because a running loop votes and writes.
             loop.start();
@@ -151,6 +152,11 @@ final class ReplicaAssembly {
         features.effects.start();
         features.expiry.refresh();
         snapshots.start();
+    }
+
+    /** Call it after {@link #start}. */
+    boolean servesClients() {
+        return clients.isPresent();
     }
 
     /** Call it after {@link #start}. */

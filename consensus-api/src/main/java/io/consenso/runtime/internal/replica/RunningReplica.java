@@ -330,8 +330,9 @@ public final class RunningReplica implements ServedReplica {
         return administer(() -> parts.calls().forward(request));
     }
 
+    /** Returns whether any remote client may use the group, if only an administrator. */
     public boolean servesClients() {
-        return context.options().servesClients();
+        return parts.servesClients();
     }
 
     @Override

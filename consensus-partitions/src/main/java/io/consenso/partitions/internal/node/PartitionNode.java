@@ -46,6 +46,7 @@ public final class PartitionNode {
     private static final long QUIET_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final String name;
+    private final boolean servesClients;
     private final String self;
     private final Host host;
     private final NodeAccess access;
@@ -74,6 +75,7 @@ public final class PartitionNode {
         host = node.host();
         access = new NodeAccess(node);
         // Only the directory can move copies away from full disks.
+        servesClients = settings.replicas().servesClients();
         access.exemptFromReserve(settings.group(Names.DIRECTORY));
         store = new LocalStore(settings, access, node.self());
         leaders = new LeaderLog(name);
@@ -116,7 +118,7 @@ public final class PartitionNode {
             // First the replicas: a node that answered before would seem to have no data.
             started.agent.start();
             started.channel.listenToNodes(started.new FromNodes());
-            if (settings.replicas().servesClients()) {
+            if (started.servesClients || started.channel.transport().authenticates()) {
                 started.channel.listenToClients(started::onQuestion);
             }
         } catch (Throwable t) {
@@ -230,6 +232,9 @@ public final class PartitionNode {
 
     /** Takes the packets that a remote client may send. */
     private void onQuestion(PeerId from, Packet packet) {
+        if (!servesClients && !channel.transport().isAdministrator(from)) {
+            return;
+        }
         switch (packet.getContentCase()) {
             case LOOKUP -> lookups.onLookup(from, packet.getLookup());
             case PLACEMENT_QUERY -> lookups.onPlacementQuery(from, packet.getPlacementQuery());

@@ -98,6 +98,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return outbox.frameBytesMax();
     }
 
+    boolean isPlain() {
+        return tls == null;
+    }
+
     long instance() {
         return instance;
     }

@@ -3,8 +3,11 @@
 package io.consenso.transport.netty.internal.connection;
 
 import io.consenso.transport.netty.internal.flow.SendQueue;
+import io.consenso.transport.netty.internal.tls.Tls;
 import io.consenso.transport.netty.internal.wire.FrameReader;
 import io.consenso.transport.netty.internal.wire.ReadSize;
+import io.consenso.transport.netty.internal.wire.WireFormat;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -37,28 +40,43 @@ final class ConnectionInitializer extends ChannelInitializer<SocketChannel> {
         channel.config().setTcpNoDelay(true).setKeepAlive(true).setWriteBufferWaterMark(WATER_MARK);
         FrameReader reader = new FrameReader();
         channel.pipeline().addLast(reader, new HandshakeHandler(endpoint, reader, dialer));
-        endpoint.tls().ifPresent(tls -> tls.secure(channel, dialer != null));
         if (dialer != null) {
+            endpoint.tls().filter(_ -> !dialer.triesPlain()).ifPresent(tls -> tls.secure(channel, true));
             endpoint.connections().addMember(channel);
         } else {
             channel.config().setRecvByteBufAllocator(new ReadSize(reader::readBytesMax));
-            if (endpoint.tls().isPresent()) {
-                channel.pipeline().addFirst(new FirstBytes());
-            }
+            endpoint.tls().ifPresent(tls -> channel.pipeline().addFirst(new FirstBytes(tls)));
             endpoint.connections().onAccept(channel, channel.parent());
         }
         // Must be the last step: the group closes the channel at once if the transport is closing.
         endpoint.channels().add(channel);
     }
 
-    /** Reports that a handshake of TLS has begun. Without TLS, the first message already says who the caller is. */
+    /**
+     * Adds TLS to an incoming connection, unless the caller begins the protocol without TLS. The {@link HandshakeHandler}
+     * then accepts that caller, or tells it why not.
+     */
     private final class FirstBytes extends ChannelInboundHandlerAdapter {
+        private final Tls tls;
+
+        FirstBytes(Tls tls) {
+            this.tls = tls;
+        }
+
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            ctx.fireChannelRead(message);
-            if (!ctx.isRemoved()) {
-                endpoint.connections().onProgress(ctx.channel());
-                ctx.pipeline().remove(this);
+            ByteBuf bytes = (ByteBuf) message;
+            try {
+                if (!bytes.isReadable()) {
+                    return;
+                }
+                if (bytes.getByte(bytes.readerIndex()) != WireFormat.MAGIC >>> 24) {
+                    tls.secure(ctx.channel(), false);
+                    endpoint.connections().onProgress(ctx.channel());
+                }
+                ctx.pipeline().remove(this).fireChannelRead(bytes.retain());
+            } finally {
+                bytes.release();
             }
         }
     }

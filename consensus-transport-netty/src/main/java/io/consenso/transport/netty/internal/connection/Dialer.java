@@ -20,6 +20,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -67,6 +68,7 @@ public final class Dialer {
     private InetSocketAddress lastGood;
     private @Nullable Channel channel;
     private boolean hasBeenUp;
+    private boolean triesPlain;
     private long lookupStartedNanos;
     private long lookupNanosMax;
     private long startedNanos = System.nanoTime();
@@ -112,6 +114,14 @@ public final class Dialer {
         return link;
     }
 
+    /**
+     * Returns whether the current attempt goes without TLS although the transport has a credential. An {@code insecure}
+     * transport does that after each handshake with TLS that has failed, because the peer may have no credential yet.
+     */
+    boolean triesPlain() {
+        return triesPlain;
+    }
+
     /** Starts the first attempt at once, and the periodic check. */
     void start() {
         checks = EventLoops.repeat(
@@ -138,6 +148,9 @@ public final class Dialer {
             return;
         }
         endAttemptIfMoved();
+        if (link.connection() != null) {
+            triesPlain = false;
+        }
         long unusedNanosMax = UNUSED_PAUSES * endpoint.options().reconnectMax().toNanos();
         if (isInUse(channel) || !link.isSilent(silenceNanosMin) || link.isUnused(unusedNanosMax)) {
             return;
@@ -282,6 +295,12 @@ public final class Dialer {
         if (next == null) {
             return;
         }
+        Optional<String> refusal = LoopbackRule.dialRefusal(endpoint.options(), next);
+        if (refusal.isPresent()) {
+            endpoint.log().warn("loopback " + link.peer(), refusal.get());
+            endpoint.receivers().refused(link.peer(), refusal.get(), true);
+            return;
+        }
         latest = next;
         startedNanos = System.nanoTime();
         ChannelFuture connecting = bootstrap.connect(next);
@@ -291,12 +310,14 @@ public final class Dialer {
                 link.onAttempt(null);
                 connecting.channel().closeFuture().addListener(_ -> onClosed());
             } else {
+                triesPlain = false;
                 failed(ForeignText.reason(done.cause()));
             }
         });
     }
 
     private void onClosed() {
+        triesPlain = endpoint.options().insecure() && !hasBeenUp && !triesPlain;
         if (!hasBeenUp
                 && System.nanoTime() - startedNanos
                         < endpoint.options().handshakeTimeout().toNanos()) {

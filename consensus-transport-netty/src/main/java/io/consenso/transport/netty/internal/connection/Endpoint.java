@@ -54,6 +54,7 @@ public record Endpoint(
         ConcurrentMap<EventExecutor, FairScheduler> schedulers) {
     /** Returns the state of a new transport. It uses TLS if there are keys. */
     public static Endpoint of(NettyOptions options, Optional<TlsFiles.Source> keys) throws IOException {
+        LoopbackRule.check(options);
         RateLimitedLog log = new RateLimitedLog(options.self());
         warnOfSharedAddresses(options, log);
         Optional<Tls> tls = keys.isPresent() ? Optional.of(new Tls(options, keys.get(), log)) : Optional.empty();

@@ -7,12 +7,14 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.transport.netty.internal.tls.Tls;
+import io.consenso.transport.netty.internal.tls.TlsHandler;
 import io.consenso.transport.netty.internal.wire.FrameReader;
 import io.consenso.transport.netty.internal.wire.WireFormat;
 import io.consenso.transport.netty.proto.Handshake;
 import io.consenso.transport.netty.proto.Hello;
 import io.consenso.transport.netty.proto.Verdict;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -93,6 +95,12 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (isOver) {
             return;
         }
+        if (endpoint.tls().isPresent()
+                && tls(ctx).isEmpty()
+                && !endpoint.options().insecure()) {
+            refusePlain(ctx);
+            return;
+        }
         Handshake step = parse((byte[]) message);
         if (step.hasHello() && !isGreeted) {
             isGreeted = true;
@@ -111,6 +119,29 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Returns nothing if this connection has no TLS. */
+    private Optional<Tls> tls(ChannelHandlerContext ctx) {
+        return endpoint.tls().filter(_ -> ctx.pipeline().get(TlsHandler.class) != null);
+    }
+
+    /** Sends a verdict without a Hello, so that the caller learns the reason and nothing about this node. */
+    private void refusePlain(ChannelHandlerContext ctx) {
+        endpoint.counters().refused();
+        warn(ctx, "refused: the other side does not use TLS");
+        ctx.write(WireFormat.magic(), ctx.voidPromise());
+        sendVerdict(
+                        ctx,
+                        "it requires TLS, so the caller needs the secret of the cluster, a client key or a certificate")
+                .addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private static ChannelFuture sendVerdict(ChannelHandlerContext ctx, String refusal) {
+        Verdict verdict =
+                Verdict.newBuilder().setRefusal(ForeignText.line(refusal)).build();
+        return ctx.writeAndFlush(WireFormat.message(
+                ctx.alloc(), Handshake.newBuilder().setVerdict(verdict).build()));
+    }
+
     private static Handshake parse(byte[] message) throws MalformedFrameException {
         try {
             return Handshake.parseFrom(message);
@@ -120,7 +151,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void onHello(ChannelHandlerContext ctx, Hello hello) {
-        Optional<String> unproved = endpoint.tls().flatMap(tls -> tls.refusal(ctx.channel(), hello, dialed != null));
+        Optional<String> unproved = tls(ctx).flatMap(tls -> tls.refusal(ctx.channel(), hello, dialed != null));
         // A caller that is not who it claims to be must have no effect on the link to the real peer.
         Optional<Link> link = unproved.isPresent() ? Optional.empty() : rules.link(hello);
         if (dialed == null) {
@@ -193,11 +224,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             }
             accepted = link;
         }
-        Verdict verdict = Verdict.newBuilder()
-                .setRefusal(ForeignText.line(reason.orElse("")))
-                .build();
-        var written = ctx.writeAndFlush(WireFormat.message(
-                ctx.alloc(), Handshake.newBuilder().setVerdict(verdict).build()));
+        ChannelFuture written = sendVerdict(ctx, reason.orElse(""));
         if (reason.isPresent()) {
             endpoint.counters().refused();
             refuse(ctx, "refused: " + reason.get());
@@ -247,9 +274,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private void recordRights(ChannelHandlerContext ctx, Link link) {
         Channel channel = ctx.channel();
         boolean isMember = link.kind() == Link.Kind.MEMBER;
-        endpoint.tls()
-                .ifPresent(tls -> tls.administrators()
-                        .onConnect(link.peer(), isMember, channel, tls.credentials(channel), dialed != null));
+        tls(ctx).ifPresent(tls ->
+                tls.admitted().onConnect(link.peer(), isMember, channel, tls.credentials(channel), dialed != null));
     }
 
     private void sendHello(ChannelHandlerContext ctx, String peer) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the dialer is unknown, and {@code acceptsUnknownPeers} is off or the acceptor has too many peers or
  *       connections;
  *   <li>the dialer is a client, and the acceptor has no place for it;
- *   <li>with TLS, the other side has no trusted certificate and is not an accepted anonymous client;
+ *   <li>with TLS, the other side has no trusted certificate with a URI of ours, and is not an accepted anonymous client;
  *   <li>with TLS, the certificate of a member lacks the URI {@code consenso:member:ID}.
  * </ul>
  */

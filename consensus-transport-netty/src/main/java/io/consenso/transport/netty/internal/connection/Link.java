@@ -58,6 +58,12 @@ public final class Link {
         return kind == Kind.MEMBER || group.startsWith(Transport.FROM_CLIENT);
     }
 
+    /** Returns whether there is a connection, and it has no TLS. */
+    public boolean isPlain() {
+        Connection connection = current;
+        return connection != null && connection.isPlain();
+    }
+
     public @Nullable Connection connection() {
         return current;
     }

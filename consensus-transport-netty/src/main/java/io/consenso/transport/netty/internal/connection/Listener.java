@@ -23,6 +23,7 @@ public final class Listener {
         InetSocketAddress wanted = endpoint.options().listen();
         InetSocketAddress address =
                 wanted.isUnresolved() ? new InetSocketAddress(wanted.getHostString(), wanted.getPort()) : wanted;
+        LoopbackRule.checkListener(endpoint.options(), address);
         ChannelFuture binding = new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(loops.server())

@@ -30,6 +30,13 @@ enum CertificateUse {
         return isClient ? List.of(DIALING) : List.of(values());
     }
 
+    /** Returns the {@link #fault} of the first use of a remote client or of a member that has one. */
+    static Optional<String> firstFault(TlsContext context, boolean isClient) {
+        return of(isClient).stream()
+                .flatMap(use -> use.fault(context, isClient).stream())
+                .findFirst();
+    }
+
     /** Returns why members would refuse the own certificate in this use, and the remedy. Empty without a certificate. */
     Optional<String> fault(TlsContext context, boolean isClient) {
         return context.identity().flatMap(own -> fault(own.chain(), context, isClient));

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  */
 record Credentials(List<X509Certificate> chain, List<String> uris) {
     static final String MEMBER = "consenso:member:";
+    static final String ADMIN = "consenso:admin";
+    static final String CLIENT = "consenso:client";
     static final Credentials NONE = new Credentials(List.of(), List.of());
 
-    private static final String ADMIN = "consenso:admin";
     private static final Integer URI_NAME = 6;
 
     static Credentials of(List<X509Certificate> chain) throws CertificateException {
@@ -47,12 +48,21 @@ record Credentials(List<X509Certificate> chain, List<String> uris) {
 
     /** Returns why the sender of this message is not who it claims to be. */
     Optional<String> refusal(Hello hello, boolean acceptsAnonymousClients) {
-        if (!hasCertificate() && !(hello.getClient() && acceptsAnonymousClients)) {
-            return Optional.of(hello.getFrom() + " has no certificate from a trusted authority");
+        if (hello.getClient() && acceptsAnonymousClients) {
+            return Optional.empty();
+        } else if (!hasCertificate()) {
+            return Optional.of(hello.getFrom() + " has no certificate from a trusted authority, or has another secret");
         }
-        return hello.getClient() || isMember(hello.getFrom())
+        boolean isAdmitted = hello.getClient() ? mayBeClient() : isMember(hello.getFrom());
+        String needed = hello.getClient() ? CLIENT : MEMBER + hello.getFrom();
+        return isAdmitted
                 ? Optional.empty()
-                : Optional.of("the certificate of " + hello.getFrom() + " lacks the URI " + MEMBER + hello.getFrom()
-                        + "; it has " + uris);
+                : Optional.of(
+                        "the certificate of " + hello.getFrom() + " lacks the URI " + needed + "; it has " + uris);
+    }
+
+    /** The authority may also issue certificates for other purposes, which must not get in. */
+    private boolean mayBeClient() {
+        return uris.stream().anyMatch(uri -> uri.equals(CLIENT) || uri.equals(ADMIN) || uri.startsWith(MEMBER));
     }
 }

@@ -186,8 +186,8 @@ final class KeyMaterial {
         return certificates;
     }
 
-    /** Returns the first private key, as DER in PKCS #1, SEC 1 or PKCS #8. */
-    byte[] key() throws IOException {
+    /** Returns the private keys, at least one, as DER in PKCS #1, SEC 1 or PKCS #8. */
+    List<byte[]> keys() throws IOException {
         if (keys.isEmpty()) {
             throw file.unusable(
                     hasEncryptedKey
@@ -197,6 +197,6 @@ final class KeyMaterial {
         if (keys.size() > 1 && isStore(file)) {
             throw file.unusable("the store contains " + keys.size() + " keys; it must contain one");
         }
-        return keys.getFirst();
+        return keys;
     }
 }

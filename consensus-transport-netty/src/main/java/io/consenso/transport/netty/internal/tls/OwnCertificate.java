@@ -4,7 +4,6 @@ package io.consenso.transport.netty.internal.tls;
 
 import io.consenso.ForeignText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -14,52 +13,123 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Date;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * The key of this process, and its certificate followed by those of its issuers. The key tells which certificate of a
- * file is the own one, so their order does not matter.
+ * A key of this process, and its certificate followed by those of its issuers. The key tells which certificates of a file are
+ * the own ones, so their order does not matter. There may be several, for example if a renewal was appended.
+ *
+ * @param choiceEnd when the next certificate of the file becomes valid or expires, after which another may be the best
  */
-record OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
+record OwnCertificate(PrivateKey key, List<X509Certificate> chain, Instant choiceEnd) {
     private static final int CERTIFICATES_MAX = 64;
 
     /** RSA with 16,384 bits, the longest key that the JDK accepts, needs less than 10 KiB. */
     private static final int KEY_BYTES_MAX = 16 << 10;
 
-    static OwnCertificate of(KeyMaterial certificates, KeyMaterial key) throws IOException {
+    /**
+     * Returns the valid certificates for which there is a key, the one that expires last first. If none is valid, returns one
+     * that is not.
+     */
+    static List<OwnCertificate> candidates(
+            KeyMaterial certificates, KeyMaterial keys, List<X509Certificate> authorities) throws IOException {
         List<X509Certificate> all = new ArrayList<>(certificates.certificates());
         if (all.size() > CERTIFICATES_MAX) {
             throw certificates.file().unusable("it contains more than " + CERTIFICATES_MAX + " certificates");
+        } else if (keys.keys().size() > CERTIFICATES_MAX) {
+            throw keys.file().unusable("it contains more than " + CERTIFICATES_MAX + " keys");
+        } else if (keys.keys().stream().anyMatch(encoded -> encoded.length > KEY_BYTES_MAX)) {
+            throw keys.file().unusable("the key is longer than " + (KEY_BYTES_MAX >> 10) + " KiB");
         }
-        byte[] encoded = key.key();
-        if (encoded.length > KEY_BYTES_MAX) {
-            throw key.file().unusable("the key is longer than " + (KEY_BYTES_MAX >> 10) + " KiB");
-        }
-        // A renewed certificate may have the same key.
-        all.sort(Comparator.comparing(certificate -> !isValid(certificate)));
+        Instant now = Instant.now();
+        all.sort(Comparator.comparing((X509Certificate each) -> isValid(each, now))
+                .thenComparing(X509Certificate::getNotAfter)
+                .reversed());
+        List<OwnCertificate> found = new ArrayList<>();
         String doubt = "";
         for (X509Certificate certificate : all) {
-            try {
-                PrivateKey parsed = parse(encoded, certificate.getPublicKey());
-                if (belongsTo(parsed, certificate.getPublicKey())) {
-                    return new OwnCertificate(parsed, chain(certificate, all));
+            if (!found.isEmpty() && !isValid(certificate, now)) {
+                break;
+            }
+            for (byte[] encoded : keys.keys()) {
+                try {
+                    PrivateKey parsed = parse(encoded, certificate.getPublicKey());
+                    if (belongsTo(parsed, certificate.getPublicKey())) {
+                        found.add(new OwnCertificate(
+                                parsed, chain(certificate, all, authorities, now), nextChange(all, now)));
+                        break;
+                    }
+                } catch (GeneralSecurityException | RuntimeException e) {
+                    doubt = ", or is damaged or not supported (as a key for "
+                            + certificate.getPublicKey().getAlgorithm() + ": " + ForeignText.reason(e) + ")";
                 }
-            } catch (GeneralSecurityException | RuntimeException e) {
-                doubt = ", or is damaged or not supported (as a key for "
-                        + certificate.getPublicKey().getAlgorithm() + ": " + ForeignText.reason(e) + ")";
             }
         }
-        throw key.file().unusable("the key does not belong to the certificate in " + certificates.file() + doubt);
+        if (found.isEmpty()) {
+            throw keys.file().unusable("the key does not belong to the certificate in " + certificates.file() + doubt);
+        }
+        return found;
     }
 
-    @SuppressWarnings("JavaUtilDate") // the type of the JDK
-    private static boolean isValid(X509Certificate certificate) {
-        Date now = new Date();
-        return !now.before(certificate.getNotBefore()) && !now.after(certificate.getNotAfter());
+    private static Instant nextChange(List<X509Certificate> all, Instant now) {
+        return all.stream()
+                .flatMap(each -> Stream.of(
+                        each.getNotBefore().toInstant(), each.getNotAfter().toInstant()))
+                .filter(moment -> !moment.isBefore(now))
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
+    }
+
+    /**
+     * Returns the certificate followed by its issuers. Leaves out spare issuers, so that the chain expires only when it stops
+     * working: one that has been renewed, and one that is not valid while another issuer or a trusted authority does its job.
+     *
+     * @param all the valid certificates first, and among them those that expire last
+     */
+    private static List<X509Certificate> chain(
+            X509Certificate own, List<X509Certificate> all, List<X509Certificate> authorities, Instant now) {
+        List<X509Certificate> chain = new ArrayList<>(List.of(own));
+        for (int i = 0; i < chain.size(); i++) {
+            X509Certificate issued = chain.get(i);
+            boolean hasIssuer = authorities.stream().anyMatch(authority -> hasIssued(authority, issued));
+            for (X509Certificate issuer : all) {
+                if (hasIssued(issuer, issued)) {
+                    boolean isSpare = hasIssuer && !isValid(issuer, now);
+                    if (!isSpare && chain.stream().noneMatch(known -> isRenewal(known, issuer))) {
+                        chain.add(issuer);
+                    }
+                    hasIssuer = true;
+                }
+            }
+        }
+        return List.copyOf(chain);
+    }
+
+    private static boolean hasIssued(X509Certificate issuer, X509Certificate issued) {
+        try {
+            if (issuer.getSubjectX500Principal().equals(issued.getIssuerX500Principal())) {
+                issued.verify(issuer.getPublicKey());
+                return true;
+            }
+        } catch (GeneralSecurityException _) {
+            // The issuer has the same name, but another key.
+        }
+        return false;
+    }
+
+    private static boolean isRenewal(X509Certificate one, X509Certificate other) {
+        return one.getPublicKey().equals(other.getPublicKey())
+                && one.getSubjectX500Principal().equals(other.getSubjectX500Principal())
+                && one.getIssuerX500Principal().equals(other.getIssuerX500Principal());
+    }
+
+    private static boolean isValid(X509Certificate certificate, Instant now) {
+        return !now.isBefore(certificate.getNotBefore().toInstant())
+                && !now.isAfter(certificate.getNotAfter().toInstant());
     }
 
     /**
@@ -72,28 +142,10 @@ record OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
             return factory.generatePrivate(new PKCS8EncodedKeySpec(encoded));
         } catch (InvalidKeySpecException _) {
             byte[] version = {2, 1, 0};
-            byte[] wrapped = der(0x30, version, firstValue(of.getEncoded()), der(0x04, encoded));
+            byte[] wrapped =
+                    Der.sequence(version, Der.firstValue(of.getEncoded()), Der.value(Der.OCTET_STRING, encoded));
             return factory.generatePrivate(new PKCS8EncodedKeySpec(wrapped));
         }
-    }
-
-    /** Returns the first value of a sequence in DER, if it is shorter than 128 bytes. */
-    private static byte[] firstValue(byte[] sequence) {
-        int start = 2 + (sequence[1] < 0 ? sequence[1] & 0x7f : 0);
-        return Arrays.copyOfRange(sequence, start, start + 2 + (sequence[start + 1] & 0x7f));
-    }
-
-    /** Returns a value in DER that is shorter than 64 KiB. */
-    private static byte[] der(int tag, byte[]... parts) {
-        int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
-        int lengthBytes = length < 0x80 ? 0 : length < 0x100 ? 1 : 2;
-        ByteBuffer value = ByteBuffer.allocate(2 + lengthBytes + length).put((byte) tag);
-        value.put((byte) (lengthBytes == 0 ? length : 0x80 | lengthBytes));
-        for (int i = lengthBytes - 1; i >= 0; i--) {
-            value.put((byte) (length >> (8 * i)));
-        }
-        Arrays.stream(parts).forEach(value::put);
-        return value.array();
     }
 
     private static boolean belongsTo(PrivateKey key, PublicKey other) throws GeneralSecurityException {
@@ -105,19 +157,6 @@ record OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
         probe.initVerify(other);
         probe.update((byte) 1);
         return probe.verify(signed);
-    }
-
-    private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> all) {
-        List<X509Certificate> chain = new ArrayList<>(List.of(own));
-        for (int i = 0; i < chain.size(); i++) {
-            for (X509Certificate other : all) {
-                if (other.getSubjectX500Principal().equals(chain.get(i).getIssuerX500Principal())
-                        && !chain.contains(other)) {
-                    chain.add(other);
-                }
-            }
-        }
-        return List.copyOf(chain);
     }
 
     /** Does not show the key. */

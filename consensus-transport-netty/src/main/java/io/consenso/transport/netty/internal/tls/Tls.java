@@ -42,7 +42,7 @@ public final class Tls {
     private final TlsFiles.Source source;
     private final RateLimitedLog log;
     private final HandshakeThreads handshakes;
-    private final Administrators administrators;
+    private final AdmittedPeers admitted;
     private final AtomicBoolean isReloading = new AtomicBoolean();
     private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile TlsFiles files;
@@ -50,6 +50,9 @@ public final class Tls {
 
     /** The context of {@link #files}, while {@link #context} has a previous certificate instead. */
     private volatile @Nullable TlsContext waiting;
+
+    /** When the own certificate must be chosen from {@link #files} again, even if they have not changed. */
+    private volatile Instant choiceEnd;
 
     private volatile Optional<String> problem = Optional.empty();
 
@@ -62,8 +65,9 @@ public final class Tls {
         this.log = log;
         files = source.read();
         context = files.toContext(this.options);
+        choiceEnd = context.choiceEnd();
         faultOf(context).ifPresent(fault -> log.warn(OWN_TOPIC, fault));
-        administrators = new Administrators(log);
+        admitted = new AdmittedPeers(log);
         handshakes = new HandshakeThreads(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
                 Surroundings.library().threads("consenso-tls-" + options.self()));
@@ -71,10 +75,10 @@ public final class Tls {
 
     /**
      * Reads the files again on another thread, because a disk may block. Also checks the certificates of the connected
-     * administrators, even while the disk blocks.
+     * peers, even while the disk blocks.
      */
     public void reload(Executor threads) {
-        runAlone(threads, isChecking, () -> administrators.check(context));
+        runAlone(threads, isChecking, () -> admitted.check(context));
         runAlone(threads, isReloading, this::reloadNow);
     }
 
@@ -97,11 +101,12 @@ public final class Tls {
         TlsContext previous = context;
         try {
             TlsFiles now = source.read();
-            if (!now.equals(files)) {
+            if (!now.equals(files) || Instant.now().isAfter(choiceEnd)) {
                 TlsContext changed = now.toContext(options);
                 previous = changed.withIdentityOf(context);
                 next = changed;
                 files = now;
+                choiceEnd = changed.choiceEnd();
                 log.reset(OWN_TOPIC);
             }
         } catch (IOException e) {
@@ -139,9 +144,7 @@ public final class Tls {
 
     private Optional<String> faultOf(TlsContext checked) {
         String name = files.own().map(own -> own.certificate().name()).orElse("");
-        return CertificateUse.of(options.isClient()).stream()
-                .flatMap(use -> use.fault(checked, options.isClient()).stream())
-                .findFirst()
+        return CertificateUse.firstFault(checked, options.isClient())
                 .map(fault -> "members may refuse the certificate in " + name + ": " + fault);
     }
 
@@ -151,7 +154,7 @@ public final class Tls {
     }
 
     private String kind() {
-        return options.tls().isPresent() ? "files" : "keys";
+        return options.tlsKeys().isPresent() ? "keys" : "files";
     }
 
     /** Returns when the own certificate that is in use, or one of its chain, expires. */
@@ -163,8 +166,8 @@ public final class Tls {
         return context;
     }
 
-    public Administrators administrators() {
-        return administrators;
+    public AdmittedPeers admitted() {
+        return admitted;
     }
 
     public void secure(Channel channel, boolean isDialed) {
@@ -211,7 +214,11 @@ public final class Tls {
     /** Returns a text for the operator if TLS has caused this error. */
     public Optional<String> failure(Throwable error) {
         boolean isTls = error instanceof SSLException || error.getCause() instanceof SSLException;
-        return isTls ? Optional.of("TLS failed: " + describe(error)) : Optional.empty();
+        boolean isOtherSecret = options.secretFile().isPresent()
+                && isRefusal(error)
+                && !(error.getCause() instanceof NotSslRecordException);
+        String guess = isOtherSecret ? "; the other side has another secret, or certificates instead of a secret" : "";
+        return isTls ? Optional.of("TLS failed: " + describe(error) + guess) : Optional.empty();
     }
 
     /**

@@ -56,6 +56,17 @@ record TlsContext(SSLContext ssl, X509TrustManager trust, Optional<OwnCertificat
         }
     }
 
+    /** Returns whether this context trusts every authority that the other one trusts. */
+    boolean trustsAllOf(TlsContext other) {
+        return trust.equals(other.trust)
+                || List.of(trust.getAcceptedIssuers()).containsAll(List.of(other.trust.getAcceptedIssuers()));
+    }
+
+    /** See {@link OwnCertificate#choiceEnd}. */
+    Instant choiceEnd() {
+        return identity.map(OwnCertificate::choiceEnd).orElse(Instant.MAX);
+    }
+
     /** Returns when the first certificate of the own chain expires. */
     Optional<Instant> expiry() {
         return identity.flatMap(own -> expiryOf(own.chain()));

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,8 @@ public record TlsFiles(
     }
 
     /**
-     * Checks the files. The own certificate must be valid now, fit the key, and name this process if it is a member.
+     * Checks the files. The own certificate must be valid now, fit the key, and name this process if it is a member. If
+     * the file has several such certificates, this takes the first candidate that the members would accept.
      *
      * @throws IOException with the file at fault and the cause
      */
@@ -85,8 +87,21 @@ public record TlsFiles(
             throw trusted.unusable("a member needs a certificate and a key");
         }
         List<X509Certificate> authorities = parse(trusted, options).certificates();
-        Optional<OwnCertificate> identity =
-                own.isPresent() ? Optional.of(identity(own.get(), options)) : Optional.empty();
+        if (own.isEmpty()) {
+            return context(authorities, Optional.empty());
+        }
+        List<OwnCertificate> candidates = candidates(own.get(), authorities, options);
+        for (OwnCertificate candidate : candidates) {
+            TlsContext context = context(authorities, Optional.of(candidate));
+            if (CertificateUse.firstFault(context, options.isClient()).isEmpty()) {
+                return context;
+            }
+        }
+        return context(authorities, Optional.of(candidates.getFirst()));
+    }
+
+    private TlsContext context(List<X509Certificate> authorities, Optional<OwnCertificate> identity)
+            throws IOException {
         try {
             return TlsContext.of(authorities, identity);
         } catch (GeneralSecurityException | RuntimeException e) {
@@ -94,20 +109,27 @@ public record TlsFiles(
         }
     }
 
-    private OwnCertificate identity(Own files, NettyOptions options) throws IOException {
+    private List<OwnCertificate> candidates(Own files, List<X509Certificate> authorities, NettyOptions options)
+            throws IOException {
         KeyMaterial certificates = parse(files.certificate(), options);
         KeyMaterial key = files.key().equals(files.certificate()) ? certificates : parse(files.key(), options);
-        OwnCertificate identity = OwnCertificate.of(certificates, key);
+        List<OwnCertificate> usable = new ArrayList<>();
         try {
-            identity.chain().getFirst().checkValidity();
-            if (!options.isClient()
-                    && !Credentials.of(identity.chain()).isMember(options.self().value())) {
-                throw new CertificateException("the certificate lacks the URI " + Credentials.MEMBER + options.self());
+            for (OwnCertificate candidate : OwnCertificate.candidates(certificates, key, authorities)) {
+                candidate.chain().getFirst().checkValidity();
+                if (options.isClient()
+                        || Credentials.of(candidate.chain())
+                                .isMember(options.self().value())) {
+                    usable.add(candidate);
+                }
             }
         } catch (CertificateException | RuntimeException e) {
             throw files.certificate().unusable(Tls.describe(e), e);
         }
-        return identity;
+        if (usable.isEmpty()) {
+            throw files.certificate().unusable("the certificate lacks the URI " + Credentials.MEMBER + options.self());
+        }
+        return usable;
     }
 
     private KeyMaterial parse(TlsFile file, NettyOptions options) throws IOException {

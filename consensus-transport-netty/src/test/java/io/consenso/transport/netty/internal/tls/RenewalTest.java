@@ -20,6 +20,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
@@ -85,6 +86,75 @@ class RenewalTest {
     private void assertUsesAfterReload(X509Bundle own) {
         tls.reload(Runnable::run);
         assertThat(tls.expiry()).contains(own.getCertificate().getNotAfter().toInstant());
+    }
+
+    private void append(String file, String content) throws IOException {
+        Files.writeString(directory.resolve(file), content, StandardOpenOption.APPEND);
+    }
+
+    private X509Bundle append(X509Bundle own) throws IOException {
+        append("tls.crt", own.getCertificatePEM());
+        append("tls.key", own.getPrivateKeyPEM());
+        return own;
+    }
+
+    @Test
+    void anAppendedRenewalIsUsedAtOnceWithTheSameKeyOrANewOne() throws Exception {
+        X509Bundle former = start(member().buildIssuedBy(ours));
+        X509Bundle sameKey = member().publicKey(former.getKeyPair().getPublic()).buildIssuedBy(ours);
+
+        append("tls.crt", sameKey.getCertificatePEM());
+        assertUsesAfterReload(sameKey);
+        assertUsesAfterReload(append(member().buildIssuedBy(ours)));
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
+    void ofSeveralCertificatesOneIsUsedThatTheMembersAccept() throws Exception {
+        X509Bundle accepted = start(member().buildIssuedBy(ours));
+        X509Bundle later = append(member().buildIssuedBy(next));
+        append(certificate("member:b")
+                .notAfter(Instant.now().plus(Duration.ofDays(100)))
+                .buildIssuedBy(ours));
+        assertUsesAfterReload(accepted);
+
+        trust(next);
+        assertUsesAfterReload(later);
+    }
+
+    @Test
+    @Tag("process")
+    void aRenewalIsUsedWhenItBecomesValid() throws Exception {
+        X509Bundle former = start(member().buildIssuedBy(ours));
+        Instant begin = Instant.now().plusSeconds(4);
+        X509Bundle renewed = append(member().notBefore(begin).buildIssuedBy(ours));
+        assertUsesAfterReload(former);
+
+        Await.sure("it is valid", () -> Instant.now().isAfter(begin));
+
+        assertUsesAfterReload(renewed);
+    }
+
+    @Test
+    void anExpiredIssuerCountsOnlyIfTheChainNeedsIt() throws Exception {
+        Instant past = Instant.now().minus(Duration.ofDays(1));
+        CertificateBuilder issuer = new CertificateBuilder()
+                .subject("CN=issuer")
+                .setIsCertificateAuthority(true)
+                .notBefore(past.minus(Duration.ofDays(1)));
+        X509Bundle current =
+                issuer.copy().notAfter(Instant.now().plus(Duration.ofDays(100))).buildIssuedBy(ours);
+        X509Bundle expired = issuer.notAfter(past)
+                .publicKey(current.getKeyPair().getPublic())
+                .buildIssuedBy(ours);
+        X509Bundle own = start(member().buildIssuedBy(current));
+
+        append("tls.crt", expired.getCertificatePEM());
+        assertUsesAfterReload(expired);
+        append("tls.crt", current.getCertificatePEM());
+        assertUsesAfterReload(own);
+        assertThat(tls.context().identity().orElseThrow().chain())
+                .containsExactly(own.getCertificate(), current.getCertificate());
     }
 
     private List<String> warnings() {

@@ -142,7 +142,9 @@ class TlsFilesTest {
         }
         KeyMaterial material = KeyMaterial.of(TlsFile.read(write("all", text.toString())), () -> new char[0]);
 
-        assertThat(OwnCertificate.of(material, material).chain())
+        assertThat(OwnCertificate.candidates(material, material, List.of())
+                        .getFirst()
+                        .chain())
                 .containsExactly(leaf.getCertificate(), issuer.getCertificate(), authority.getCertificate());
     }
 

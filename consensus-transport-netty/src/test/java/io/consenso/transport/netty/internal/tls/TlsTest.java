@@ -254,8 +254,7 @@ class TlsTest {
             Await.sure("connected", () -> admin.isConnected(first));
             Files.writeString(files.trusted(), authority.getCertificatePEM());
 
-            awaitWarning(member.self().value(), "may no longer administer");
-            Await.sure("disconnected", () -> !admin.isConnected(first));
+            Await.sure("disconnected", () -> !admin.isConnected(first) && member.clients() == 0);
         }
     }
 
@@ -297,7 +296,7 @@ class TlsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"admin, true", "member:z, false", "application, false", "anonymous, false"})
+    @CsvSource({"admin, true", "member:z, false", "client, false", "anonymous, false"})
     void aClientReachesOnlyTheReceiverForClients(String kind, boolean mayAdminister) throws Exception {
         NettyTransport member = start(A, issue("a", "member:a").withAnonymousClients());
         Recorder ofMembers = new Recorder();
@@ -316,6 +315,16 @@ class TlsTest {
 
         assertThat(rights).containsExactly(mayAdminister);
         assertThat(ofMembers.frames).isEmpty();
+    }
+
+    @Test
+    void aCertificateForAnotherPurposeDoesNotGetIn() throws Exception {
+        start(A);
+
+        assertThat(refusal(context(issue("web", "web-server")), A, hello(ofClient(), A)))
+                .contains("lacks the URI consenso:client");
+        assertThat(refusal(context(write("none", certificate().buildIssuedBy(authority))), A, hello(ofClient(), A)))
+                .contains("lacks the URI consenso:client");
     }
 
     @Test
@@ -347,7 +356,7 @@ class TlsTest {
     void aClientNeedsACertificateByDefault() throws Exception {
         start(A);
         try (NettyTransport plain = NettyTransport.client(cluster.get(A).address())) {
-            awaitWarning(plain.self().value(), "check that both sides use TLS");
+            awaitWarning(plain.self().value(), "it requires TLS");
         }
         try (NettyTransport client = client(TlsOptions.anonymous(directory.resolve("a/ca.crt")))) {
             awaitWarning(client.self().value(), "has no certificate from a trusted authority");

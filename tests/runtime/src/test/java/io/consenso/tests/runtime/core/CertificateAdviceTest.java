@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.Replica;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +20,8 @@ class CertificateAdviceTest extends ReplicaTest {
         prepare(1, 1);
         cluster.transport((_, transport) -> new ForwardingTransport(transport) {
             @Override
-            public Optional<String> certificateProblem() {
-                return problem;
+            public List<String> advice() {
+                return problem.stream().toList();
             }
         });
         PeerId only = cluster.start().awaitLeader(SOON);
