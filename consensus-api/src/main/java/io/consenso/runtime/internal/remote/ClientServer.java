@@ -401,6 +401,8 @@ public final class ClientServer implements Transport.Receiver {
             return members.forward(request).thenApply(CallAnswer::new);
         } else if (RemoteCalls.needsLeader(request) && !leads()) {
             return CompletableFuture.completedFuture(new CallAnswer(location()));
+        } else if (request.getCheckpoint()) {
+            return snapshots.takeFor(client, () -> admin.execute(request)).thenApply(CallAnswer::new);
         }
         return request.hasReadSnapshot()
                 ? read(client, request.getReadSnapshot(), backpressure)

@@ -12,6 +12,7 @@ import io.consenso.runtime.internal.node.SharedBandwidth;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.spi.Frame;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -57,6 +59,9 @@ public final class SnapshotServer {
     private final Supplier<Progress> progress;
     private final Supplier<? extends Future<?>> newSnapshot;
     private final Map<PeerId, Served> served = new ConcurrentHashMap<>();
+    /** How many snapshots are being taken for clients that will then fetch them. */
+    private final AtomicInteger ordered = new AtomicInteger();
+
     private Future<?> replacing = CompletableFuture.completedFuture(null);
 
     /** When the limit allows the next chunk. Guarded by this. */
@@ -115,7 +120,25 @@ public final class SnapshotServer {
      * thread.
      */
     public boolean isServing() {
-        return !served.isEmpty() && served().findAny().isPresent();
+        return ordered.get() > 0 || (!served.isEmpty() && served().findAny().isPresent());
+    }
+
+    /**
+     * Takes a snapshot for a backup, and keeps it as if the client had requested its first chunk. Under load, the next
+     * snapshot may be due at once, and would replace this one before that request arrives. Any thread.
+     *
+     */
+    public CompletableFuture<ClientReply.Builder> takeFor(
+            PeerId client, Supplier<CompletableFuture<ClientReply.Builder>> take) {
+        ordered.incrementAndGet();
+        return CompletableFuture.completedFuture(take)
+                .thenCompose(Supplier::get)
+                .whenComplete((reply, _) -> {
+                    if (reply != null && reply.hasChunk()) {
+                        served.put(client, new Served(reply.getChunk().getIndex(), true, host.nanoTime()));
+                    }
+                    ordered.decrementAndGet();
+                });
     }
 
     private Stream<Served> served() {

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -153,6 +154,55 @@ class RemoteClientTest extends RemoteTest {
         MemberStatus status = administer(admin -> admin.status(next, SOON));
         assertThat(status.role()).isEqualTo(Role.LEADER);
         assertThat(status.snapshotIndex()).isEqualTo(index).isPositive();
+    }
+
+    @Test
+    void aBackupKeepsItsSnapshotWhileNewerOnesAreDue() {
+        options.snapshotEvery(2, 1 << 20, Duration.ofHours(1));
+        PeerId leader = start(3);
+        execute("first");
+        // The members go on at full speed while each step of the client takes long.
+        node(REMOTE).slowDown(1_000);
+
+        var backup = remotely(open -> open.admin().backup(new ByteArrayOutputStream()));
+        for (int i = 0; i < 10_000 && !backup.isDone(); i++) {
+            propose(leader, "more");
+        }
+
+        long index = cluster.await(backup, SOON).index();
+        run(11_000);
+        proposeMany(leader, 10, "later");
+        runUntil(() -> cluster.status(leader).snapshotIndex() > index);
+    }
+
+    @Test
+    void anAdministratorReachesAGroupThatServesNoClients() {
+        options.servesClients(false);
+        AtomicBoolean isAdministrator = new AtomicBoolean();
+        prepare(3, 3);
+        cluster.transport((_, transport) -> new ForwardingTransport(transport) {
+            @Override
+            public boolean authenticates() {
+                return true;
+            }
+
+            @Override
+            public boolean isAdministrator(PeerId client) {
+                return isAdministrator.get();
+            }
+        });
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        propose(leader, "a");
+
+        assertThat(failureOf(submit("b"))).hasMessageContaining("servesClients");
+        assertThat(failureOf(remotely(open -> open.admin().backup(new ByteArrayOutputStream()))))
+                .hasMessageContaining("servesClients");
+        assertThat(texts(leader)).containsExactly("a");
+
+        isAdministrator.set(true);
+        assertThat(administer(admin -> admin.backup(new ByteArrayOutputStream()))
+                        .index())
+                .isPositive();
     }
 
     @Test
