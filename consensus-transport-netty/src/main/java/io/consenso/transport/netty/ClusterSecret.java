@@ -2,20 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.consenso.OwnerFiles;
 import io.consenso.transport.netty.internal.tls.SecretFile;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /**
  * Creates the files for {@link NettyOptions.Builder#secretFile}, as {@code consenso secret} does. Only their owner may read
@@ -44,15 +38,6 @@ public final class ClusterSecret {
     }
 
     private static void write(Path file, String content) throws IOException {
-        FileAttribute<?>[] forOwner =
-                file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                        ? new FileAttribute<?>[] {
-                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                        }
-                        : new FileAttribute<?>[0];
-        try (OutputStream out =
-                Channels.newOutputStream(Files.newByteChannel(file, Set.of(CREATE_NEW, WRITE, SYNC), forOwner))) {
-            out.write(content.getBytes(US_ASCII));
-        }
+        Files.writeString(OwnerFiles.createFile(file), content, WRITE, SYNC);
     }
 }
