@@ -5,16 +5,13 @@ package io.consenso.examples.kv;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.StateMachine;
-import io.consenso.examples.kv.internal.store.ContentDigest;
 import io.consenso.examples.kv.internal.store.Decimal;
-import io.consenso.examples.kv.internal.store.Expiries;
 import io.consenso.examples.kv.internal.store.Glob;
-import io.consenso.examples.kv.internal.store.GrowingValues;
+import io.consenso.examples.kv.internal.store.Keyspace;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.KvCommand.ExpireIf;
 import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.KvCommand.SetMode;
-import io.consenso.examples.kv.internal.store.LongestValue;
 import io.consenso.examples.kv.internal.store.MemoryLimit;
 import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
@@ -43,12 +40,13 @@ import org.jspecify.annotations.Nullable;
  *       entry stays in memory.
  *   <li><b>Capture snapshots quickly.</b> {@link SnapshotMap} does it in constant time. It is written while further
  *       commands are applied.
- *   <li><b>Use the time of the log, not a clock.</b> Keys expire before the same command on every replica.
+ *   <li><b>Use the time of the log, not a clock.</b> Keys expire before the same command on every replica. The
+ *       {@link Keyspace} hides them at once, and frees their memory in small steps.
  *   <li><b>Bound the state and the replies.</b> Every replica holds them. The {@link MemoryLimit} is part of the state,
  *       because replicas that asked their own heaps would differ.
  * </ol>
  *
- * <p>The store also keeps a {@link ContentDigest} and the index of the last command. Replicas with
+ * <p>The store also keeps a digest of its content and the index of the last command. Replicas with
  * the same index must have the same digest.
  */
 public final class KvStore implements StateMachine {
@@ -63,17 +61,17 @@ public final class KvStore implements StateMachine {
     private static final Reply NO_ROOM_IN_REPLY = Reply.longerThan(KvCommand.VALUE_BYTES_MAX);
     private static final Reply NOT_AN_INTEGER = Reply.error("value is not an integer or out of range");
 
-    private final SnapshotMap map = new SnapshotMap();
-    private final Expiries expiries = new Expiries();
+    /** The size of the expired keys that a tick removes from the heap. That is about 400 small ones. */
+    private static final long TICK_REMOVES_BYTES = 128 << 10;
+
+    /** What other commands remove. It is small, because a log entry can have thousands of them. */
+    private static final long COMMAND_REMOVES_BYTES = 1 << 10;
+
+    private final Keyspace keys;
     private final MemoryLimit limit = new MemoryLimit();
-    private final LongestValue longest = new LongestValue();
-    private final GrowingValues growing = new GrowingValues();
-    private final ContentDigest digest = new ContentDigest();
-    private final StoreGauges gauges = new StoreGauges(longest, expiries);
     private final SnapshotRoom room;
     private volatile int version = 1;
     private long lastIndex;
-    private long nowMillis;
 
     /** Creates an empty store. */
     public KvStore() {
@@ -86,6 +84,7 @@ public final class KvStore implements StateMachine {
 
     KvStore(SnapshotRoom room) {
         this.room = room;
+        keys = new Keyspace(room);
     }
 
     @Override
@@ -96,17 +95,23 @@ public final class KvStore implements StateMachine {
     @Override
     public Bytes apply(Command command) {
         lastIndex = command.index();
-        nowMillis = command.timeMillis();
-        removeExpired();
+        keys.setTime(command.timeMillis());
+        long heapBytes = keys.heapBytes();
         try {
             KvCommand decoded = KvCommand.decode(command.payload());
+            if (decoded.op() == Op.SCAN) {
+                // The server sends a scan only as a query. In the log, its cursor must not depend on the heap.
+                keys.removeExpired(Long.MAX_VALUE);
+            }
             // Until the version rises, a member with an earlier build may apply this command, too.
             return within(KvCommand.COMMAND_BYTES_MAX, decoded.op().version() <= version ? run(decoded) : NOT_A_COMMAND)
                     .encode();
         } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException | ArithmeticException _) {
             return NOT_A_COMMAND.encode();
         } finally {
-            gauges.publish(map, limit);
+            // The limit does not count expired keys, so a command must free as much of them as it has added.
+            keys.removeExpired(COMMAND_REMOVES_BYTES + Math.max(0, keys.heapBytes() - heapBytes));
+            keys.publish();
         }
     }
 
@@ -125,18 +130,13 @@ public final class KvStore implements StateMachine {
         }
     }
 
-    /** Returns when the next key expires. It stays until a command with this time arrives. Any thread. */
-    long nextExpiryMillis() {
-        return expiries.nextMillis();
-    }
-
     /** Returns a length that no value exceeds. Any thread. */
     long longestValueBytes() {
-        return longest.bytes();
+        return keys.gauges().longestValueBytes();
     }
 
     StoreGauges gauges() {
-        return gauges;
+        return keys.gauges();
     }
 
     /** Returns the version of the group. Any thread. */
@@ -159,51 +159,55 @@ public final class KvStore implements StateMachine {
     }
 
     private Reply run(KvCommand command) {
-        return limit.isExceeded() && command.has(Op::needsMemory) ? MemoryLimit.FULL : execute(command, false);
+        return isFull() && command.has(Op::needsMemory) ? MemoryLimit.FULL : execute(command, false);
+    }
+
+    private boolean isFull() {
+        return limit.isExceededBy(keys.usedBytes());
     }
 
     /** @param isAdmitted whether it is part of a transaction that began within the limit on the size */
     private Reply execute(KvCommand command, boolean isAdmitted) {
         return switch (command.op()) {
-            case GET -> bulkOrNil(map.get(command.arg(0)));
+            case GET -> bulkOrNil(keys.get(command.arg(0)));
             case EXISTS ->
                 new Reply.Int(command.args().stream()
-                        .filter(key -> map.get(key) != null)
+                        .filter(key -> keys.get(key) != null)
                         .count());
-            case STRLEN -> new Reply.Int(valueOrEmpty(command.arg(0)).length());
+            case STRLEN -> new Reply.Int(keys.getOrEmpty(command.arg(0)).length());
             case MGET -> getAll(command.args());
-            case DBSIZE -> new Reply.Int(map.size());
+            case DBSIZE -> new Reply.Int(keys.size());
             case DIGEST ->
                 new Reply.Array(
-                        List.of(new Reply.Int(digest.sum()), new Reply.Int(lastIndex), new Reply.Int(map.size())));
+                        List.of(new Reply.Int(keys.digest()), new Reply.Int(lastIndex), new Reply.Int(keys.size())));
             case USAGE -> usage().toReply();
             case WITHIN -> NOT_A_COMMAND;
             case KEYS -> keys(command.arg(0));
             case SCAN ->
                 scan(command.arg(0), command.arg(1).toLong(), command.arg(2).toLong());
             case SET -> set(command.args(), OptionalLong.empty());
-            case SET_KEEPING_TTL -> set(command.args(), expiries.of(command.key()));
+            case SET_KEEPING_TTL -> set(command.args(), keys.endOf(command.key()));
             case SET_EXPIRING ->
                 setFor(
                         command.arg(0).toLong(),
                         command.args().subList(1, command.args().size()));
             case SET_UNTIL ->
-                setUntil(
-                        command.arg(0).toLong(),
-                        command.args().subList(1, command.args().size()));
+                set(
+                        command.args().subList(1, command.args().size()),
+                        OptionalLong.of(command.arg(0).toLong()));
             case TRANSACTION ->
                 command.args().size() > KvCommand.STEPS_MAX ? NOT_A_COMMAND : executeAll(command.steps());
             case EXPIRE -> expire(command.arg(0), command.arg(1).toLong(), 0, isAdmitted);
             case EXPIRE_IF ->
                 expire(command.arg(0), command.arg(1).toLong(), command.arg(2).get(0), isAdmitted);
-            case PERSIST -> new Reply.Int(persist(command.arg(0)) ? 1 : 0);
+            case PERSIST -> new Reply.Int(keys.persist(command.arg(0)) ? 1 : 0);
             case TTL -> timeToLive(command.arg(0), command.arg(1).toLong());
-            case TICK -> Reply.Status.OK;
+            case TICK -> tick();
             case SETNX -> setIfAbsent(command.arg(0), command.arg(1));
-            case GETDEL -> bulkOrNil(remove(command.arg(0)));
+            case GETDEL -> bulkOrNil(keys.remove(command.arg(0)));
             case DEL ->
                 new Reply.Int(command.args().stream()
-                        .filter(key -> remove(key) != null)
+                        .filter(key -> keys.remove(key) != null)
                         .count());
             case INCRBY -> increment(command.arg(0), command.arg(1).toLong());
             case APPEND -> append(command.arg(0), command.arg(1));
@@ -211,7 +215,7 @@ public final class KvStore implements StateMachine {
             case FLUSHALL -> flush();
             case LIMIT -> setLimit(limit::set, command);
             case LIMIT_BY_OPTION -> setLimit(limit::setByOption, command);
-            case LIMIT_BY_DEFAULT -> setLimit(limit::setByDefault, command);
+            case LIMIT_BY_DEFAULT -> setLimit(bytes -> limit.setByDefault(bytes, keys.usedBytes()), command);
         };
     }
 
@@ -221,7 +225,7 @@ public final class KvStore implements StateMachine {
             return NOT_A_COMMAND;
         }
         List<Reply> replies = new ArrayList<>();
-        boolean isAdmitted = !limit.isExceeded();
+        boolean isAdmitted = !isFull();
         long roomBytes = KvCommand.VALUE_BYTES_MAX;
         for (KvCommand step : steps) {
             Reply reply = executeWithin(roomBytes, step, isAdmitted);
@@ -236,7 +240,7 @@ public final class KvStore implements StateMachine {
         try {
             if (!step.op().isRead()
                     && step.valuesInReply() > 0
-                    && valueOrEmpty(step.key()).length() > roomBytes) {
+                    && keys.getOrEmpty(step.key()).length() > roomBytes) {
                 return NO_ROOM_IN_REPLY;
             }
             Reply reply = execute(step, isAdmitted);
@@ -253,14 +257,15 @@ public final class KvStore implements StateMachine {
 
     private Usage usage() {
         long bytesMax = limit.setting().bytes().orElse(0);
-        return new Usage(digest.sum(), lastIndex, map.size(), expiries.size(), limit.usedBytes(), bytesMax);
+        return new Usage(keys.digest(), lastIndex, keys.size(), keys.expiring(), keys.usedBytes(), bytesMax);
     }
 
-    private Reply getAll(List<Bytes> keys) {
-        if (keys.size() > KvCommand.WORDS_MAX) {
+    private Reply getAll(List<Bytes> wanted) {
+        if (wanted.size() > KvCommand.WORDS_MAX) {
             return NOT_A_COMMAND;
         }
-        return new Reply.Array(keys.stream().map(key -> bulkOrNil(map.get(key))).toList());
+        return new Reply.Array(
+                wanted.stream().map(key -> bulkOrNil(keys.get(key))).toList());
     }
 
     private Reply keys(Bytes pattern) {
@@ -269,12 +274,12 @@ public final class KvStore implements StateMachine {
     }
 
     private Reply scan(Bytes pattern, long cursor, long count) {
-        List<Bytes> keys = new ArrayList<>();
-        long next = map.scan(cursor, count, keys);
+        List<Bytes> page = new ArrayList<>();
+        long next = keys.scan(cursor, count, page);
         Glob glob = new Glob(pattern);
         List<Reply> found = new ArrayList<>();
         try {
-            for (Bytes key : keys) {
+            for (Bytes key : page) {
                 if (glob.matches(key)) {
                     found.add(new Reply.Bulk(key));
                 }
@@ -286,78 +291,45 @@ public final class KvStore implements StateMachine {
     }
 
     private Reply expire(Bytes key, long millis, int conditions, boolean isAdmitted) {
-        OptionalLong old = expiries.of(key);
-        if (map.get(key) == null || !ExpireIf.allow(conditions, old, nowMillis + millis)) {
+        OptionalLong old = keys.endOf(key);
+        if (keys.get(key) == null || !ExpireIf.allow(conditions, old, keys.nowMillis() + millis)) {
             return new Reply.Int(0);
         }
         if (millis <= 0) {
-            remove(key);
-        } else if (isAdmitted || old.isPresent() || limit.admitsExpiry(key)) {
-            expireAt(key, nowMillis + millis);
+            keys.remove(key);
+        } else if (isAdmitted || old.isPresent() || limit.admitsExpiry(keys.usedBytes(), key)) {
+            keys.expireAt(key, keys.nowMillis() + millis);
         } else {
             return MemoryLimit.FULL;
         }
         return new Reply.Int(1);
     }
 
-    private void removeExpired() {
-        while (expiries.nextMillis() <= nowMillis) {
-            remove(expiries.nextKey());
-        }
-    }
-
-    private void expireAt(Bytes key, long millis) {
-        awaitRoom();
-        if (!expiries.put(key, millis)) {
-            limit.count(MemoryLimit.ofExpiry(key));
-        }
-    }
-
-    /** Returns whether the key had a time to live. */
-    private boolean persist(Bytes key) {
-        boolean hadTime = expiries.remove(key);
-        if (hadTime) {
-            limit.count(-MemoryLimit.ofExpiry(key));
-        }
-        return hadTime;
+    private Reply tick() {
+        keys.removeExpired(TICK_REMOVES_BYTES);
+        return Reply.Status.OK;
     }
 
     private Reply timeToLive(Bytes key, long unitMillis) {
-        OptionalLong end = expiries.of(key);
+        OptionalLong end = keys.endOf(key);
         if (end.isEmpty()) {
-            return new Reply.Int(map.get(key) == null ? -2 : -1);
+            return new Reply.Int(keys.get(key) == null ? -2 : -1);
         }
-        return new Reply.Int((end.getAsLong() - nowMillis + unitMillis / 2) / unitMillis);
-    }
-
-    /** Sets a value and the time at which it expires. */
-    private void replace(Bytes key, Bytes value, OptionalLong endMillis) {
-        put(key, value);
-        if (endMillis.isPresent()) {
-            expireAt(key, endMillis.getAsLong());
-        } else {
-            persist(key);
-        }
+        return new Reply.Int((end.getAsLong() - keys.nowMillis() + unitMillis / 2) / unitMillis);
     }
 
     private Reply setFor(long millis, List<Bytes> args) {
-        return set(args, millis > 0 ? OptionalLong.of(nowMillis + millis) : OptionalLong.empty());
-    }
-
-    private Reply setUntil(long endMillis, List<Bytes> args) {
-        Reply reply = set(args, OptionalLong.of(endMillis));
-        removeExpired();
-        return reply;
+        return set(args, millis > 0 ? OptionalLong.of(keys.nowMillis() + millis) : OptionalLong.empty());
     }
 
     private Reply set(List<Bytes> args, OptionalLong endMillis) {
         Bytes key = args.get(0);
         if (args.size() == 2) {
-            replace(key, args.get(1), endMillis);
+            keys.put(key, args.get(1), endMillis);
             return Reply.Status.OK;
         }
         SetMode mode = SetMode.decode(args.get(2));
-        Bytes old = map.get(key);
+        Bytes old = keys.get(key);
         boolean sets = switch (mode.condition()) {
             case ALWAYS -> true;
             case ABSENT -> old == null;
@@ -365,7 +337,7 @@ public final class KvStore implements StateMachine {
             case EQUAL -> old != null && old.equals(args.get(3));
         };
         if (sets) {
-            replace(key, args.get(1), endMillis);
+            keys.put(key, args.get(1), endMillis);
         }
         if (mode.repliesOld()) {
             return bulkOrNil(old);
@@ -374,15 +346,15 @@ public final class KvStore implements StateMachine {
     }
 
     private Reply setIfAbsent(Bytes key, Bytes value) {
-        if (map.get(key) != null) {
+        if (keys.get(key) != null) {
             return new Reply.Int(0);
         }
-        put(key, value);
+        keys.put(key, value, OptionalLong.empty());
         return new Reply.Int(1);
     }
 
     private Reply increment(Bytes key, long by) {
-        Bytes old = map.get(key);
+        Bytes old = keys.get(key);
         Long number = old == null ? Long.valueOf(0) : Decimal.parse(old);
         if (number == null) {
             return NOT_AN_INTEGER;
@@ -391,108 +363,60 @@ public final class KvStore implements StateMachine {
         if (((number ^ sum) & (by ^ sum)) < 0) {
             return Reply.error("increment or decrement would overflow");
         }
-        put(key, Bytes.ofUtf8(Long.toString(sum)));
+        keys.put(key, Bytes.ofUtf8(Long.toString(sum)), keys.endOf(key));
         return new Reply.Int(sum);
     }
 
     private Reply append(Bytes key, Bytes tail) {
-        Bytes old = valueOrEmpty(key);
-        if (old.length() + tail.length() > KvCommand.VALUE_BYTES_MAX) {
+        if (keys.getOrEmpty(key).length() + tail.length() > KvCommand.VALUE_BYTES_MAX) {
             return Reply.error("string exceeds maximum allowed size (" + KvCommand.VALUE_BYTES_MAX + " bytes)");
         }
-        Bytes value = growing.append(old, tail);
-        digest.addExtended(key, value, old);
-        store(key, value);
-        return new Reply.Int(value.length());
+        return new Reply.Int(keys.append(key, tail));
     }
 
     private Reply setAll(List<Bytes> pairs) {
         for (int i = 0; i < pairs.size(); i += 2) {
-            replace(pairs.get(i), pairs.get(i + 1), OptionalLong.empty());
+            keys.put(pairs.get(i), pairs.get(i + 1), OptionalLong.empty());
         }
         return Reply.Status.OK;
     }
 
     private Reply flush() {
-        map.clear();
-        expiries.clear();
-        longest.clear();
-        growing.clear();
-        limit.count(-limit.usedBytes());
-        digest.clear();
+        keys.clear();
         return Reply.Status.OK;
-    }
-
-    private Bytes valueOrEmpty(Bytes key) {
-        Bytes value = map.get(key);
-        return value == null ? Bytes.EMPTY : value;
     }
 
     private static Reply bulkOrNil(@Nullable Bytes value) {
         return value == null ? Reply.Nil.NIL : new Reply.Bulk(value);
     }
 
-    private void put(Bytes key, Bytes value) {
-        Bytes copy = Bytes.wrap(value.toArray());
-        digest.add(key, copy);
-        store(key, copy);
-    }
-
-    /** Stores a value that the digest already has. */
-    private void store(Bytes key, Bytes value) {
-        awaitRoom();
-        Bytes old = map.put(Bytes.wrap(key.toArray()), value);
-        limit.count(MemoryLimit.ofPair(key, value));
-        longest.add(value.length());
-        uncount(key, old);
-    }
-
-    private void awaitRoom() {
-        room.await(limit.usedBytes(), map.keptBytes() + expiries.keptBytes());
-    }
-
-    private @Nullable Bytes remove(Bytes key) {
-        Bytes old = map.remove(key);
-        persist(key);
-        uncount(key, old);
-        return old;
-    }
-
-    private void uncount(Bytes key, @Nullable Bytes old) {
-        if (old != null) {
-            digest.remove(key, old);
-            limit.count(-MemoryLimit.ofPair(key, old));
-            longest.remove(old.length());
-            growing.remove(old);
-        }
-    }
-
     @Override
     public Snapshot snapshot() {
-        SnapshotMap.Capture content = map.capture();
-        SnapshotMap.Capture times = expiries.capture();
+        Keyspace.Capture content = keys.capture();
         MemoryLimit.Setting setting = limit.setting();
-        long capturedDigest = digest.sum();
+        long capturedDigest = keys.digest();
         long capturedIndex = lastIndex;
         // The oldest format that holds the state, for earlier builds. Only a group of version 2 can have a limit.
         int format = setting.bytes().isPresent()
                 ? FORMAT_WITH_LIMIT
-                : times.size() > 0 ? FORMAT_WITH_EXPIRIES : SNAPSHOT_FORMAT;
+                : content.expiring() > 0 ? FORMAT_WITH_EXPIRIES : SNAPSHOT_FORMAT;
         Snapshot state = stream -> {
             DataOutputStream out = new DataOutputStream(stream);
             out.writeInt(format);
             out.writeLong(capturedIndex);
             out.writeLong(capturedDigest);
-            writePairs(out, content);
+            out.writeInt(content.size());
+            content.forEachValue(pairWriter(out));
             if (format >= FORMAT_WITH_EXPIRIES) {
-                writePairs(out, times);
+                out.writeInt(content.expiring());
+                content.forEachEnd(pairWriter(out));
             }
             if (format >= FORMAT_WITH_LIMIT) {
                 setting.writeTo(out);
             }
             out.flush();
         };
-        return room.track(state, content, times);
+        return room.track(state, content);
     }
 
     @Override
@@ -502,33 +426,33 @@ public final class KvStore implements StateMachine {
         if (format < SNAPSHOT_FORMAT || format > FORMAT_WITH_LIMIT) {
             throw new IOException("snapshot of format " + format + ", this store reads up to " + FORMAT_WITH_LIMIT);
         }
-        flush();
+        keys.clear();
+        keys.setTime(Long.MIN_VALUE);
         lastIndex = in.readLong();
         long expectedDigest = in.readLong();
         int size = in.readInt();
         for (int i = 0; i < size; i++) {
-            put(readBytes(in), readBytes(in));
+            keys.put(readBytes(in), readBytes(in), OptionalLong.empty());
         }
         for (int left = format >= FORMAT_WITH_EXPIRIES ? in.readInt() : 0; left > 0; left--) {
             Bytes key = readBytes(in);
             if (in.readInt() != Long.BYTES) {
                 throw new IOException("the snapshot has an invalid time");
             }
-            expireAt(key, in.readLong());
+            keys.expireAt(key, in.readLong());
         }
         limit.restore(format >= FORMAT_WITH_LIMIT ? MemoryLimit.Setting.readFrom(in) : MemoryLimit.Setting.NONE);
-        gauges.publish(map, limit);
-        if (digest.sum() != expectedDigest) {
+        keys.publish();
+        if (keys.digest() != expectedDigest) {
             throw new IOException("the content of the snapshot does not match its digest");
         }
     }
 
-    private static void writePairs(DataOutputStream out, SnapshotMap.Capture pairs) throws IOException {
-        out.writeInt(pairs.size());
-        pairs.forEach((key, value) -> {
+    private static SnapshotMap.Reader pairWriter(DataOutputStream out) {
+        return (key, value) -> {
             writeBytes(out, key);
             writeBytes(out, value);
-        });
+        };
     }
 
     private static void writeBytes(DataOutputStream out, Bytes bytes) throws IOException {

@@ -4,6 +4,7 @@ package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
 import io.consenso.Role;
+import io.consenso.examples.kv.internal.store.ExpiryTicker;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.MemoryLimit;
@@ -14,10 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
- * Submits the commands that no client sends, on the leader: the limit on the size, and an empty command when a key is
- * due, because log time advances only with commands.
+ * Submits the commands that no client sends: the limit on the size if this node leads, and the ticks of an {@link
+ * ExpiryTicker}.
  */
 final class LeaderTimer implements AutoCloseable {
     private static final long PERIOD_MILLIS = 20;
@@ -26,22 +28,26 @@ final class LeaderTimer implements AutoCloseable {
     private static final long FIXED_BYTES = 16 << 20;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private final ExpiryTicker ticker;
     private CompletableFuture<Bytes> last = CompletableFuture.completedFuture(Bytes.EMPTY);
 
     /** @param maxMemory the option {@code --maxmemory} */
     LeaderTimer(Replica replica, KvStore store, OptionalLong maxMemory) {
+        ticker = new ExpiryTicker(store.gauges());
         var _ = thread.scheduleWithFixedDelay(
                 () -> check(replica, store, maxMemory), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void check(Replica replica, KvStore store, OptionalLong maxMemory) {
-        Optional<KvCommand> due = due(store, maxMemory);
-        if (due.isPresent() && last.isDone() && replica.status().role() == Role.LEADER) {
+        BooleanSupplier leads = () -> replica.status().role() == Role.LEADER;
+        ticker.poll(System.nanoTime(), System.currentTimeMillis(), leads, replica::propose);
+        Optional<KvCommand> due = dueLimit(store, maxMemory);
+        if (due.isPresent() && last.isDone() && leads.getAsBoolean()) {
             last = replica.propose(due.get().encode(), due.get().op().version());
         }
     }
 
-    static Optional<KvCommand> due(KvStore store, OptionalLong maxMemory) {
+    static Optional<KvCommand> dueLimit(KvStore store, OptionalLong maxMemory) {
         if (store.version() >= Op.LIMIT.version()) {
             MemoryLimit.Setting limit = store.limit();
             if (maxMemory.isPresent() && !maxMemory.equals(limit.option())) {
@@ -51,9 +57,7 @@ final class LeaderTimer implements AutoCloseable {
                 return Optional.of(new KvCommand(Op.LIMIT_BY_DEFAULT, Bytes.ofLong(bytes)));
             }
         }
-        return store.nextExpiryMillis() <= System.currentTimeMillis()
-                ? Optional.of(new KvCommand(Op.TICK))
-                : Optional.empty();
+        return Optional.empty();
     }
 
     /**

@@ -62,7 +62,7 @@ class MemoryLimitTest {
     }
 
     private void lead(OptionalLong option) {
-        LeaderTimer.due(store, option).filter(due -> due.op() != Op.TICK).ifPresent(this::run);
+        LeaderTimer.dueLimit(store, option).ifPresent(this::run);
     }
 
     /** Logged commands depend on these numbers. */

@@ -31,6 +31,11 @@ public final class ContentDigest {
         add(key, value, Hash64.extend(orComputed(unfinished.get(head), head), value.slice(head.length())));
     }
 
+    /** Returns what a pair that was added contributes to the sum. */
+    public long partOf(Bytes key, Bytes value) {
+        return Hash64.ofPair(key, orComputed(value.length() < LONG_VALUE_BYTES ? null : unfinished.get(value), value));
+    }
+
     public void remove(Bytes key, Bytes value) {
         Long known = value.length() < LONG_VALUE_BYTES ? null : unfinished.remove(value);
         sum -= Hash64.ofPair(key, orComputed(known, value));

@@ -84,7 +84,7 @@ public record KvCommand(Op op, List<Bytes> args) {
         PERSIST(42, false),
         /** key, milliseconds per unit of the result. A command, because a query does not know the time. */
         TTL(43, false),
-        /** No arguments. Only advances the time. */
+        /** No arguments. Advances the time, and removes some expired keys from the heap. */
         TICK(44, false),
         /** key, milliseconds to live, a byte with the bits of {@link ExpireIf}. */
         EXPIRE_IF(45, false, 2),

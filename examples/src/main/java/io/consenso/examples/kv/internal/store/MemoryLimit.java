@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.OptionalLong;
 
 /**
- * Counts the size of the store and compares it with {@code maxmemory}. The size depends only on the content, so all
+ * Defines the size of the store and compares it with {@code maxmemory}. The size depends only on the content, so all
  * replicas refuse the same commands. It estimates the heap of a 64-bit JVM with compressed references.
  *
  * <p>These numbers decide what logged commands do. Changing one needs a new {@link KvCommand#VERSION}.
@@ -29,7 +29,6 @@ public final class MemoryLimit {
     /** G1 gives whole regions to an array that fills half of one. */
     private static final int REGION_BYTES = 1 << 20;
 
-    private long usedBytes;
     private volatile Setting setting = Setting.NONE;
 
     /**
@@ -76,14 +75,6 @@ public final class MemoryLimit {
         return ((bytes + unit - 1) & -unit) - ARRAY_HEADER_BYTES;
     }
 
-    public void count(long bytes) {
-        usedBytes += bytes;
-    }
-
-    public long usedBytes() {
-        return usedBytes;
-    }
-
     /** Any thread. */
     public Setting setting() {
         return setting;
@@ -94,18 +85,14 @@ public final class MemoryLimit {
     }
 
     /** Returns whether the store is past its limit. As in Redis, the write that crosses the limit is accepted. */
-    public boolean isExceeded() {
-        return isExceededBy(usedBytes);
+    public boolean isExceededBy(long usedBytes) {
+        long limit = setting.bytes().orElse(0);
+        return limit > 0 && usedBytes > limit;
     }
 
     /** Returns whether a key may get its first time to live. That frees memory later, so it may exceed the limit. */
-    public boolean admitsExpiry(Bytes key) {
+    public boolean admitsExpiry(long usedBytes, Bytes key) {
         return !isExceededBy((usedBytes + ofExpiry(key) - REGION_BYTES) / 5 * 4);
-    }
-
-    private boolean isExceededBy(long bytes) {
-        long limit = setting.bytes().orElse(0);
-        return limit > 0 && bytes > limit;
     }
 
     public void set(long bytes) {
@@ -120,7 +107,7 @@ public final class MemoryLimit {
     }
 
     /** Sets the first limit. A store that is already larger still accepts writes. */
-    public void setByDefault(long bytes) {
+    public void setByDefault(long bytes, long usedBytes) {
         if (setting.bytes().isEmpty()) {
             set(Math.max(bytes, usedBytes + usedBytes / 4));
         }

@@ -177,8 +177,16 @@ public final class SnapshotMap {
             return size;
         }
 
+        public @Nullable Bytes get(Bytes key) {
+            return find(root(), Hash64.of(key), key);
+        }
+
         public void forEach(Reader reader) throws IOException {
-            Objects.requireNonNull(root, "the capture is released").forEach(reader);
+            root().forEach(reader);
+        }
+
+        private Node root() {
+            return Objects.requireNonNull(root, "the capture is released");
         }
 
         public void release() {

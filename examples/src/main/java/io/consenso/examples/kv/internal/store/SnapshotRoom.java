@@ -37,8 +37,8 @@ public final class SnapshotRoom {
         this.allBytes = allBytes;
     }
 
-    /** Returns a snapshot that writes this content, and releases these captures. */
-    public Snapshot track(Snapshot content, SnapshotMap.Capture pairs, SnapshotMap.Capture times) {
+    /** Returns a snapshot that writes this content, and releases this capture. */
+    public Snapshot track(Snapshot content, Keyspace.Capture capture) {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         return new Snapshot() {
             @Override
@@ -50,8 +50,7 @@ public final class SnapshotRoom {
 
             @Override
             public void release() {
-                pairs.release();
-                times.release();
+                capture.release();
                 released.complete(true);
             }
         };

@@ -4,25 +4,30 @@ package io.consenso.examples.kv.internal.store;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What other threads may know about a store. Its own thread publishes the counts after each command. */
+/** What other threads may know about a store. Its own thread publishes the numbers after each command. */
 public final class StoreGauges {
     private final LongestValue longest;
-    private final Expiries expiries;
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong expiring = new AtomicLong();
     private final AtomicLong usedBytes = new AtomicLong();
     private final AtomicLong keptBytes = new AtomicLong();
+    private final AtomicLong logMillis = new AtomicLong(Long.MIN_VALUE);
+    private final AtomicLong nextExpiryMillis = new AtomicLong(Long.MAX_VALUE);
 
-    public StoreGauges(LongestValue longest, Expiries expiries) {
+    StoreGauges(LongestValue longest) {
         this.longest = longest;
-        this.expiries = expiries;
     }
 
-    public void publish(SnapshotMap map, MemoryLimit limit) {
-        keys.lazySet(map.size());
-        expiring.lazySet(expiries.size());
-        usedBytes.lazySet(limit.usedBytes());
-        keptBytes.lazySet(map.keptBytes() + expiries.keptBytes());
+    void publishSizes(long keyCount, long expiringCount, long used, long kept) {
+        keys.lazySet(keyCount);
+        expiring.lazySet(expiringCount);
+        usedBytes.lazySet(used);
+        keptBytes.lazySet(kept);
+    }
+
+    void publishTimes(long now, long nextExpiry) {
+        nextExpiryMillis.lazySet(nextExpiry);
+        logMillis.lazySet(now);
     }
 
     public long keys() {
@@ -34,6 +39,7 @@ public final class StoreGauges {
         return expiring.get();
     }
 
+    /** Returns the size of the store, including the expired keys that are still in the heap. */
     public long usedBytes() {
         return usedBytes.get();
     }
@@ -43,11 +49,18 @@ public final class StoreGauges {
         return keptBytes.get();
     }
 
+    /** Returns a length that no value exceeds. */
     public long longestValueBytes() {
         return longest.bytes();
     }
 
+    /** Returns the time of the last command. */
+    long logMillis() {
+        return logMillis.get();
+    }
+
+    /** Returns the earliest end of a key in the heap, which may have passed, or {@link Long#MAX_VALUE}. */
     public long nextExpiryMillis() {
-        return expiries.nextMillis();
+        return nextExpiryMillis.get();
     }
 }
