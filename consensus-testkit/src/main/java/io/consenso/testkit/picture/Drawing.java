@@ -128,7 +128,7 @@ final class Drawing {
     private static double need(Sign sign, double share) {
         return switch (sign) {
             case START, CRASH, KILL, HALTED -> 14;
-            case FAILURE -> 24;
+            case FAILURE -> Painter.BANNER_RISE + 24;
             case COMMITTED, NOTE, SNAPSHOT, INSTALLED, WRITE_FAILED -> 10 * share;
             case LEADER, APPLIED -> 4 * share;
             case DURABLE -> 0;

@@ -11,6 +11,9 @@ import java.util.Map;
 final class Painter {
     static final double HALF = 7;
 
+    /** The middle of a failure's banner is this far above its line, because nodes can have signs at the same moment. */
+    static final double BANNER_RISE = 20;
+
     private final Scene scene;
     private final TimeScale scale;
     private final Columns columns;
@@ -231,19 +234,22 @@ final class Painter {
         for (Scene.Mark mark : scene.marks()) {
             if (mark.sign() == Sign.FAILURE) {
                 double y = scale.at(mark.at());
+                double middle = y - BANNER_RISE;
                 String text = Text.clip("FAILURE " + mark.text(), columns.width() - 140, 12.5);
                 // The text is bold.
                 double width = Text.width(text, 12.5) + 16;
-                room.take(columns.notes(), y, width, 0);
+                room.take(columns.notes(), middle, width, 0);
                 xml.open("g", "class", "failure", "id", "failure");
                 xml.text("title", mark.detail());
                 xml.empty(
                         "path",
                         "d",
-                        "M" + Xml.number(columns.notes()) + " " + Xml.number(y) + "H"
-                                + Xml.number(columns.width() - 20));
-                xml.rect(columns.notes(), y - 9, width, 18.0, "rx", 3);
-                xml.text("text", text, "x", columns.notes() + 8, "y", y + 4);
+                        "M" + Xml.number(columns.notes() + 1) + " " + Xml.number(middle) + "V" + Xml.number(y) + "H"
+                                + Xml.number(columns.width() - 20),
+                        "fill",
+                        "none");
+                xml.rect(columns.notes(), middle - 9, width, 18.0, "rx", 3);
+                xml.text("text", text, "x", columns.notes() + 8, "y", middle + 4);
                 xml.close("g");
             }
         }

@@ -200,6 +200,34 @@ class SpaceTimeDiagramTest {
         assertThat(svg).contains("FAILURE made up").doesNotContain("Ping 1<").contains("of a run of 6.");
     }
 
+    @Test
+    void theBannerOfAFailureHasARowOfItsOwn() throws Exception {
+        Simulation simulation = new Simulation(1, Trace.recording());
+        ping(simulation, LinkOptions.reliable());
+        simulation.node(A).kill();
+        simulation.run(Duration.ofNanos(1));
+        simulation.trace().failure("made up");
+        simulation.node(B).kill();
+        simulation.run(Duration.ofNanos(1));
+        simulation.node(C).kill();
+
+        List<Element> groups =
+                elements(parse(SpaceTimeDiagram.of(simulation.trace()).toSvg()).getDocumentElement(), "g");
+        Element banner = groups.stream()
+                .filter(group -> group.getAttribute("id").equals("failure"))
+                .flatMap(group -> elements(group, "rect").stream())
+                .findFirst()
+                .orElseThrow();
+        double halfHeight = Double.parseDouble(banner.getAttribute("height")) / 2;
+        double middle = Double.parseDouble(banner.getAttribute("y")) + halfHeight;
+        assertThat(groups.stream()
+                        .filter(group -> group.getAttribute("class").equals("s kill"))
+                        .map(group -> elements(group, "path").getFirst().getAttribute("d"))
+                        .map(cross -> Double.parseDouble(cross.split("[ l]", -1)[1]) + Painter.HALF))
+                .hasSize(3)
+                .allSatisfy(y -> assertThat(Math.abs(y - middle)).isGreaterThan(halfHeight + Painter.HALF));
+    }
+
     /** The map and the scroll bar take 110 of the 1440 pixels. */
     @Test
     void clientsAndNodesFitOnAScreenOf1440Pixels() throws Exception {
