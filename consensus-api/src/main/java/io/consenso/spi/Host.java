@@ -40,6 +40,14 @@ public interface Host {
         return "";
     }
 
+    /**
+     * Returns whether the messages of a replica may quote commands, rows and the exceptions of the application. A simulator
+     * returns true, because its data is made up. By default, false.
+     */
+    default boolean showsUserData() {
+        return false;
+    }
+
     /** Creates a lane for tasks that may block or take long. The name appears in log lines. */
     Lane lane(String name);
 

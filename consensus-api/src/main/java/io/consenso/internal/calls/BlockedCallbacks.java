@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.calls;
 
+import io.consenso.UserData;
 import io.consenso.internal.race.Racy;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
@@ -77,8 +78,7 @@ public final class BlockedCallbacks {
             places.clear();
         }
         if (places.add(placeOf(stack))) {
-            Throwable where = new Throwable("the stack of the callback, on thread " + thread.getName());
-            where.setStackTrace(stack);
+            Throwable where = UserData.stack("the stack of the callback, on thread " + thread.getName(), stack);
             log.warn("{}: a callback has blocked for a second; {}", name, REMEDY, where);
         }
     }

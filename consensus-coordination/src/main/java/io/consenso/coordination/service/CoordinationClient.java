@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.RequestFuture;
+import io.consenso.UserData;
 import io.consenso.coordination.internal.CallbackLanes;
 import io.consenso.coordination.internal.ReferenceCount;
 import io.consenso.coordination.service.internal.state.MachineObserver;
@@ -372,7 +373,7 @@ final class CoordinationClient implements MachineObserver {
             if (!isClosed) {
                 String problem =
                         "this Coordination has ended, so it holds no lock and leads no role. Open a new one, or"
-                                + " restart the process. Cause: " + ForeignText.reason(cause);
+                                + " restart the process. Cause: " + UserData.reason(cause);
                 fault = Optional.of(problem);
                 LOG.error("{}", problem);
                 monitor.forgetAll();

@@ -377,9 +377,8 @@ final class PendingAcquires {
                 if (!isLogged && !lease.isValid()) {
                     isLogged = true;
                     LOG.warn(
-                            "The group has not answered for the lease of {} ms, so this process has lost {} and all other grants",
-                            options.lease().toMillis(),
-                            quotedName(acquire));
+                            "The group has not answered for the lease of {} ms, so this process has lost all its grants",
+                            options.lease().toMillis());
                 }
                 lose(acquire);
             }

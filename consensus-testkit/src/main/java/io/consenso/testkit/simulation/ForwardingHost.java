@@ -46,6 +46,11 @@ public abstract class ForwardingHost implements Host {
     }
 
     @Override
+    public boolean showsUserData() {
+        return host.showsUserData();
+    }
+
+    @Override
     public boolean isCallerVirtual() {
         return host.isCallerVirtual();
     }

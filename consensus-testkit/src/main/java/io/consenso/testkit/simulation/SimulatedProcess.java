@@ -101,6 +101,11 @@ final class SimulatedProcess {
         }
 
         @Override
+        public boolean showsUserData() {
+            return true;
+        }
+
+        @Override
         public long wallMillis() {
             return process.node.clock().wallMillis(process.simulation.now());
         }

@@ -3,6 +3,7 @@
 package io.consenso.micrometer;
 
 import io.consenso.GroupCalls;
+import io.consenso.UserData;
 import io.consenso.internal.calls.CallTracing;
 import io.consenso.partitions.PartitionCalls;
 import io.micrometer.observation.Observation;
@@ -60,7 +61,7 @@ public final class CallObservations {
         return failure -> {
             try {
                 if (failure != null) {
-                    observation.error(failure);
+                    observation.error(UserData.hide(failure));
                 }
             } finally {
                 observation.stop();

@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.consenso.Addresses;
-import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.internal.memory.DirectMemory;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
@@ -190,7 +190,8 @@ public final class HttpEndpoint implements AutoCloseable {
                     Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), ""));
         } catch (Throwable e) {
             // The server would close the connection without an answer or a log line.
-            answer(exchange, 500, "the probe has thrown: " + ForeignText.reason(e) + "\n");
+            UserData.log("a probe has thrown", e);
+            answer(exchange, 500, "the probe has thrown: " + UserData.reason(e) + "\n");
             return;
         }
         answer(exchange, new Probe(isPassed, isPassed ? passed : failed));

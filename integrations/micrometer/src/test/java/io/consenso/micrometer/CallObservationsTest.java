@@ -37,6 +37,7 @@ class CallObservationsTest {
     private final PeerId leader = cluster.awaitLeader(Duration.ofSeconds(10));
     private final Replica replica = cluster.replica(leader).orElseThrow();
     private final List<String> events = new ArrayList<>();
+    private final List<Throwable> errors = new ArrayList<>();
     private String failingEvent = "";
 
     CallObservationsTest() {
@@ -58,6 +59,7 @@ class CallObservationsTest {
 
         @Override
         public void onError(Observation.Context context) {
+            errors.add(context.getError());
             note(context.getError().getClass().getSimpleName());
         }
 
@@ -98,6 +100,15 @@ class CallObservationsTest {
         assertThatThrownBy(() -> call(one -> one.propose(WRITE)).getNow(null))
                 .hasCauseInstanceOf(ConsensusException.NotLeader.class);
         assertThat(events).containsExactly("start", "NotLeader", "stop");
+    }
+
+    @Test
+    void aRejectionIsRecordedWithoutItsMessage() {
+        assertThatThrownBy(() -> call(one -> one.propose(RegisterMachine.fail("ann@example.com")))
+                        .getNow(null))
+                .hasMessageContaining("ann@example.com");
+        assertThat(events).containsExactly("start", "Rejected", "stop");
+        assertThat(errors).singleElement().asString().doesNotContain("ann@example.com");
     }
 
     @Test

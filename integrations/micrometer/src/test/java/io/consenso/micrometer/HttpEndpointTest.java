@@ -168,10 +168,13 @@ class HttpEndpointTest {
     }
 
     @Test
-    void anAddedProbeThatThrowsAnswersWithTheReason() throws IOException {
+    void anAddedProbeThatThrowsAnswersWithTheClassOfTheException() throws IOException {
         http.probe("/health", query -> Integer.parseInt(query) > 0, "up", "down");
 
-        assertThat(request("GET /health?deep")).startsWith("500 ").contains("deep");
+        assertThat(request("GET /health?deep"))
+                .startsWith("500 ")
+                .contains("NumberFormatException")
+                .doesNotContain("deep");
         assertThat(request("GET /health?1")).isEqualTo("200 up");
     }
 

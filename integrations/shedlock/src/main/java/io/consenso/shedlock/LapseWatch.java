@@ -5,6 +5,7 @@ package io.consenso.shedlock;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.spi.Host;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,8 +67,8 @@ final class LapseWatch {
                     ForeignText.quoted(name));
             return;
         }
-        Throwable where = new Throwable("the stack of the call, on thread " + blocked.getName());
-        where.setStackTrace(blocked.getStackTrace());
+        Throwable where =
+                UserData.stack("the stack of the call, on thread " + blocked.getName(), blocked.getStackTrace());
         LOG.warn(
                 "The lock {} was not extended within lockAtMostFor, so the job may run twice. The GroupCalls of the"
                         + " provider must not block in propose; give it the Replica or Client itself",

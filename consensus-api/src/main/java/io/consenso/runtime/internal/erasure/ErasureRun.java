@@ -3,7 +3,7 @@
 package io.consenso.runtime.internal.erasure;
 
 import io.consenso.ConsensusException;
-import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.internal.disk.ErasableState.Step;
 import io.consenso.runtime.internal.core.apply.StateRestore;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -97,7 +97,8 @@ final class ErasureRun {
                 pauseNanos = step.isOnApplyLane() ? APPLY_PAUSE_NANOS : PAUSE_NANOS;
             }
         } catch (Throwable t) {
-            spoil("it has failed while " + step.activity() + ": " + ForeignText.reason(t));
+            UserData.log("an erasure has failed", t);
+            spoil("it has failed while " + step.activity() + ": " + UserData.reason(t));
         }
         lane.after(pauseNanos, this::next);
     }

@@ -3,9 +3,9 @@
 package io.consenso.runtime.internal.erasure;
 
 import io.consenso.ConsensusException;
-import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
+import io.consenso.UserData;
 import io.consenso.Version;
 import io.consenso.internal.disk.ErasableState;
 import io.consenso.internal.disk.ErasableState.Step;
@@ -159,7 +159,7 @@ public final class MemberErasure implements StatePart {
     /** The log and the last snapshot may be the only way back for a replica that is damaged or differs. */
     private void requireSound() {
         Optional<String> problem = loop.fault()
-                .map(cause -> "it has halted: " + ForeignText.reason(cause))
+                .map(cause -> "it has halted: " + UserData.reason(cause))
                 .or(difference)
                 .or(() -> snapshots.store().damage().map(Storage.Damage::cause));
         require(problem.isEmpty(), problem.orElse(""));

@@ -48,9 +48,14 @@ final class ConsumerRunner {
     /** Null unless this replica leads. Lane only. */
     private @Nullable Delivery delivery;
 
-    /** Why the next step has failed, and how often. It has an event if the handler has thrown for that. */
+    /**
+     * Why the next step has failed, and how often. It has an event if the handler has thrown for that.
+     *
+     * @param withMessage the text with the whole message of the exception, for administrators only
+     */
     private record Failure(
             String text,
+            String withMessage,
             boolean isLoss,
             long count,
             @Nullable FeedEvent<Bytes> event) {}
@@ -104,7 +109,7 @@ final class ConsumerRunner {
                 .setPosition(last.event().next().toString())
                 .setValue(ByteString.copyFrom(value.asByteBuffer(), shown))
                 .setLength(value.length())
-                .setCause(last.text())
+                .setCause(last.withMessage())
                 .build();
     }
 
@@ -323,7 +328,12 @@ final class ConsumerRunner {
         private void pause(String what, Throwable cause, boolean isLoss) {
             Failure before = failure;
             long count = before == null || before.isLoss() != isLoss ? 1 : before.count() + 1;
-            failure = new Failure(what + ": " + ForeignText.line(cause.toString()), isLoss, count, unhandled);
+            failure = new Failure(
+                    what + ": " + ForeignText.line(context.describe(cause)),
+                    what + ": " + ForeignText.line(cause.toString()),
+                    isLoss,
+                    count,
+                    unhandled);
             if (Long.bitCount(count) == 1) {
                 LOG.error("{}: the consumer {} {} (attempt {})", context.name(), name, what, count, cause);
             }

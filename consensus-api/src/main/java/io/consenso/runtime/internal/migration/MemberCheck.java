@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.migration;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.UserData;
 import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.loop.LoopTask;
@@ -101,7 +102,9 @@ public final class MemberCheck extends LoopTask {
             if (migrations.haltIfDiskFailed()) {
                 return null;
             }
-            answer.setObjection(ForeignText.line(t.toString()));
+            UserData.log(
+                    "{}: objects to the migration to version {}", loop.context().name(), version, t);
+            answer.setObjection(ForeignText.line(loop.context().describe(t)));
         }
         return answer.build();
     }

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.migration;
 import io.consenso.ForeignText;
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
+import io.consenso.UserData;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.AppliedState;
@@ -285,7 +286,7 @@ public final class MigrationTurn extends LoopTask {
     }
 
     private void fail(Throwable cause) {
-        String text = ForeignText.line(cause.toString());
+        String text = ForeignText.line(context.describe(cause));
         if (!Optional.of(text).equals(failure)) {
             LOG.error(
                     "{}: the migration to version {} has stopped, and the group keeps the earlier version; nothing is"
@@ -293,6 +294,9 @@ public final class MigrationTurn extends LoopTask {
                     context.name(),
                     migrations.target(),
                     cause);
+        } else {
+            // An administrator may have turned this logger on since the first failure.
+            UserData.log("{}: the migration to version {} fails again", context.name(), migrations.target(), cause);
         }
         awaitsMembers = false;
         stop(text, retry.pauseNanos());

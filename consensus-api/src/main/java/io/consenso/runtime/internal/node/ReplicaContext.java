@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.UserData;
 import io.consenso.Version;
 import io.consenso.internal.disk.BudgetedDisk;
 import io.consenso.runtime.ReplicaListener;
@@ -117,7 +118,14 @@ public final class ReplicaContext {
 
     /** Returns the failure of the requests of a replica that halts for this cause. */
     public ConsensusException.Halted haltedFault(Throwable cause) {
-        return new ConsensusException.Halted("replica " + name() + " halted: " + cause, cause);
+        return new ConsensusException.Halted(
+                "replica " + name() + " halted: " + describe(cause),
+                host.showsUserData() ? cause : UserData.hide(cause));
+    }
+
+    /** Returns an exception as text for health, advice, peers and other callers, which must not see {@link UserData}. */
+    public String describe(Throwable thrown) {
+        return host.showsUserData() ? thrown.toString() : UserData.describe(thrown);
     }
 
     /** Returns whether the fault or one of its first causes is an {@link OutOfMemoryError}. Allocates nothing. */

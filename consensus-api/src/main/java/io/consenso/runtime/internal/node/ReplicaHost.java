@@ -66,6 +66,11 @@ public final class ReplicaHost implements Host {
     }
 
     @Override
+    public boolean showsUserData() {
+        return host.showsUserData();
+    }
+
+    @Override
     public boolean isCallerVirtual() {
         return host.isCallerVirtual();
     }

@@ -74,7 +74,7 @@ record HealthCheck(
         List<String> found = new ArrayList<>();
         Optional<Throwable> fault = parts.loop.end().fault();
         if (fault.isPresent()) {
-            found.add("halted: " + fault.get());
+            found.add("halted: " + context.describe(fault.get()));
             ForeignText.explanation(fault.get()).ifPresent(found::add);
             parts.features.restoredLog.advice().ifPresent(found::add);
             return new Findings(false, found);

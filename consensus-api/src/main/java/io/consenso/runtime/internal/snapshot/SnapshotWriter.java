@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.snapshot;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
+import io.consenso.UserData;
 import io.consenso.runtime.internal.files.CapturedDirectory;
 import io.consenso.runtime.internal.files.CapturedDirectory.HeaderWriter;
 import io.consenso.runtime.internal.node.Callbacks;
@@ -63,7 +64,7 @@ public final class SnapshotWriter {
 
     /** Returns the cause and the remedy of a failed snapshot. */
     public static String explain(Throwable failure) {
-        return "cannot take a snapshot, so the log grows (" + failure
+        return "cannot take a snapshot, so the log grows (" + UserData.describe(failure)
                 + "). Give the node more space or memory, or correct"
                 + " snapshot() of the state machine; the log has the stack trace";
     }

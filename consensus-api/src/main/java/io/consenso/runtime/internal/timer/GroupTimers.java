@@ -45,7 +45,7 @@ public final class GroupTimers extends LoopTask {
         LeaseClock leases = new LeaseClock(leaseTime);
         timers = new Timers(new TimerSet(), leases);
         alarm = new TimerAlarm(host, clocks.clock(), leaseTime, apply.lane(), () -> announceWith(clocks));
-        failures = new TimerFailures(loop.context().name(), apply.lane());
+        failures = new TimerFailures(loop.context(), apply.lane());
         manifest = TimerManifest.of(loop.context(), apply.replication().state(), timers);
         stamps = new LeaseStamps(timers, leases, fields::nextSeed);
         if (apply.replication().state().feature(EffectSource.class).isPresent()) {

@@ -3,6 +3,8 @@
 package io.consenso.runtime.internal.timer;
 
 import io.consenso.ForeignText;
+import io.consenso.UserData;
+import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -16,7 +18,7 @@ public final class TimerFailures {
     private static final long PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int LINES_MAX = 10;
 
-    private final String replica;
+    private final ReplicaContext context;
     private final Host.Lane lane;
     private volatile long count;
 
@@ -25,8 +27,8 @@ public final class TimerFailures {
     private long unlogged;
     private String last = "";
 
-    TimerFailures(String replica, Host.Lane lane) {
-        this.replica = replica;
+    TimerFailures(ReplicaContext context, Host.Lane lane) {
+        this.context = context;
         this.lane = lane;
     }
 
@@ -40,22 +42,26 @@ public final class TimerFailures {
             });
         }
         String name = ForeignText.quoted(timer.name());
+        boolean showsName = context.host().showsUserData();
+        UserData.log("{}: the timer {} threw at entry {}", context.name(), name, index);
         if (lines < LINES_MAX) {
             lines++;
             String result = isParked
                     ? "is parked, because its command or a row cannot be decoded. It fires again when a corrected build"
                             + " raises the version of the group"
                     : "is not repeated";
-            LOG.warn("{}: the timer {} threw at entry {}, and {}", replica, name, index, result, thrown);
+            String subject = showsName ? "the timer " + name : "a timer";
+            LOG.warn("{}: {} threw at entry {}, and {}", context.name(), subject, index, result, thrown);
         } else {
             unlogged++;
-            last = name + " at entry " + index + ", with " + thrown.getClass().getName();
+            last = (showsName ? name + " " : "") + "at entry " + index + ", with "
+                    + thrown.getClass().getName();
         }
     }
 
     void logRest() {
         if (unlogged > 0) {
-            LOG.warn("{}: {} more timers threw; the last was {}", replica, unlogged, last);
+            LOG.warn("{}: {} more timers threw; the last was {}", context.name(), unlogged, last);
             unlogged = 0;
         }
     }

@@ -8,6 +8,7 @@ import io.consenso.Codec;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
+import io.consenso.UserData;
 import io.consenso.Version;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -97,11 +98,12 @@ public final class TimerManifest {
         areAllDecoded = false;
         if (!hasWarned) {
             hasWarned = true;
+            UserData.log("{}: cannot decode the command of {}", context.name(), named(timer));
             LOG.warn(
-                    "{}: no build is known to decode the command of the timer {}. Correct the codec before the timer"
+                    "{}: no build is known to decode the command of {}. Correct the codec before the timer"
                             + " fires; further such timers are reported only when they fail",
                     context.name(),
-                    ForeignText.quoted(timer.name()),
+                    shown(timer),
                     failure);
         }
         return false;
@@ -152,12 +154,21 @@ public final class TimerManifest {
         }
     }
 
-    private static IllegalArgumentException refusal(Timer timer, Throwable failure) {
+    private static String named(Timer timer) {
+        return "the timer " + ForeignText.quoted(timer.name());
+    }
+
+    private String shown(Timer timer) {
+        return context.host().showsUserData() ? named(timer) : "a timer";
+    }
+
+    private IllegalArgumentException refusal(Timer timer, Throwable failure) {
+        UserData.log("{}: cannot decode the command of {}", context.name(), named(timer));
         return new IllegalArgumentException(
-                "this build cannot decode the command of the timer " + ForeignText.quoted(timer.name())
+                "this build cannot decode the command of " + shown(timer)
                         + ". The timer is kept. Start the former build again, or declare the command with its stored"
                         + " names and fields, for example with @JsonTypeName or @JsonProperty. The codec reports: "
-                        + ForeignText.line(failure.toString()),
+                        + ForeignText.line(context.describe(failure)),
                 failure);
     }
 }

@@ -3,6 +3,7 @@
 package io.consenso.partitions.internal.load;
 
 import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.spi.Host;
 import java.io.IOException;
@@ -63,7 +64,7 @@ public final class CopyFailures {
         }
         add(
                 partition,
-                ForeignText.reason(failure)
+                UserData.reason(failure)
                         + ForeignText.explanation(failure)
                                 .map(note -> "; " + note)
                                 .orElse(""));

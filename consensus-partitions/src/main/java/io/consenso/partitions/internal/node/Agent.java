@@ -9,6 +9,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.Standing;
 import io.consenso.Status;
+import io.consenso.UserData;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Names;
@@ -310,7 +311,7 @@ final class Agent {
     /** Starts a halted replica again if that is safe and due. The successor of one that leaves may need it too. */
     private boolean tryRestart(int partition, HeldReplica held, Throwable fault) {
         if (held.noteHalt()) {
-            failures.add(partition, "it has halted: " + ForeignText.reason(fault));
+            failures.add(partition, "it has halted: " + UserData.reason(fault));
         }
         boolean restarts = failures.mayStart(partition) && held.mayRestartAfter(fault) && !replicas.isFatal(fault);
         if (restarts) {

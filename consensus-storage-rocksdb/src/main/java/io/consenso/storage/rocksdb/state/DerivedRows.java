@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
+import io.consenso.UserData;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -119,10 +120,15 @@ final class DerivedRows {
                 return;
             }
         } catch (Exception e) {
-            throw new MismatchException(
-                    "the result of " + step + " for the row " + step.describe(key) + " is unusable: " + e, e);
+            throw UserData.summarize(
+                    new MismatchException(
+                            "the result of " + step + " for the row " + step.describe(key) + " is unusable: " + e, e),
+                    "the result of " + step + " for a row is unusable: "
+                            + e.getClass().getName());
         }
-        throw new MismatchException(step + " computes another result for the row " + step.describe(key), null);
+        throw UserData.summarize(
+                new MismatchException(step + " computes another result for the row " + step.describe(key), null),
+                step + " computes another result for a row");
     }
 
     /** A row is found by the bytes of its key. */

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.OwnRows;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
@@ -101,9 +102,10 @@ final class IndexMarks {
             }
             byte[] other = index.isUnique() ? batch.get(index.family(), entry) : null;
             if (other != null) {
-                throw new IllegalStateException("a build without the unique index " + index + " has given the rows "
-                        + table.decodeKey(other) + " and " + table.decodeKey(row.getKey())
-                        + " the same key; change or delete one of them with that build");
+                String cause = "a build without the unique index " + index + " has given ";
+                String remedy = " the same key; change or delete one of them with that build";
+                String rows = "the rows " + table.decodeKey(other) + " and " + table.decodeKey(row.getKey());
+                throw UserData.summarize(new IllegalStateException(cause + rows + remedy), cause + "two rows" + remedy);
             }
             batch.put(index.family(), entry, row.getKey());
             batch.save();

@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.internal.codec.DescribedCodec;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
@@ -247,8 +248,9 @@ final class Manifest {
         List<Throwable> failures =
                 failures(table, subject, database.sample(name, isKnown ? encoding.getSampledRows() : SAMPLE_ROWS));
         if (!failures.isEmpty() && !encoding.getHasUnreadableRows()) {
+            UserData.log("This build cannot read a row of {}", name, failures.getFirst());
             String text = "this build cannot read the stored " + (subject == Subject.KEYS ? "keys" : "values") + " of "
-                    + name + " (" + ForeignText.quoted(failures.getFirst().toString()) + ")";
+                    + name + " (" + ForeignText.quoted(UserData.describe(failures.getFirst())) + ")";
             refuse(
                     new Difference(subject, name, Condition.DECODES, text).explain(version, failures.getFirst()),
                     isKnown && isCertain(subject, name));

@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.MigratingState;
+import io.consenso.UserData;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.manifest.Encodings;
@@ -62,7 +63,10 @@ final class MigrationCheck {
             if (isOwnWork) {
                 throw e;
             }
-            LOG.info("The migration to version {} starts over with this build: {}", layout.version(), e.getMessage());
+            LOG.info(
+                    "The migration to version {} starts over with this build: {}",
+                    layout.version(),
+                    UserData.reason(e));
             return remember(
                     isProgressChecked
                             ? builder(rowsMax).buildEmptyStart()

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -227,8 +228,10 @@ public final class MigrationStep {
         try {
             return function.apply(key, value);
         } catch (Exception e) {
-            throw new IllegalStateException(
-                    this + " threw for the key " + Bytes.wrap(key) + decoded(key) + ": " + e, e);
+            throw UserData.summarize(
+                    new IllegalStateException(
+                            this + " threw for the key " + Bytes.wrap(key) + decoded(key) + ": " + e, e),
+                    this + " threw for a row: " + e.getClass().getName());
         }
     }
 

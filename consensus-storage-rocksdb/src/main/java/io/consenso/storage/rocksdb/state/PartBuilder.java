@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.MigratingState;
+import io.consenso.UserData;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
@@ -196,7 +197,9 @@ final class PartBuilder {
     private void requireNoDuplicates(int pass, byte[] key, List<Row> derived) {
         MigrationStep step = passes.get(pass);
         if (new HashSet<>(derived).size() < derived.size()) {
-            throw new IllegalStateException(step + " derives the same key twice from the row " + step.describe(key));
+            throw UserData.summarize(
+                    new IllegalStateException(step + " derives the same key twice from the row " + step.describe(key)),
+                    step + " derives the same key twice from a row");
         }
         derived.forEach(row -> requireOnlySource(pass, key, row));
     }
@@ -211,10 +214,13 @@ final class PartBuilder {
             if (!Arrays.equals(other, key) && stillClaims(pass, other, row)) {
                 String problem = step + " derives the same key from the rows " + step.describe(other) + " and "
                         + step.describe(key) + "; change or delete one of them";
-                throw Stream.of(other, key)
-                                .anyMatch(source -> result.isOutdated(pass, source, sourceValue(pass, source)))
-                        ? new DerivedRows.MismatchException(problem, null)
-                        : new IllegalStateException(problem);
+                boolean isOutdated = Stream.of(other, key)
+                        .anyMatch(source -> result.isOutdated(pass, source, sourceValue(pass, source)));
+                throw UserData.summarize(
+                        isOutdated
+                                ? new DerivedRows.MismatchException(problem, null)
+                                : new IllegalStateException(problem),
+                        step + " derives the same key from two rows; change or delete one of them");
             }
         }
     }

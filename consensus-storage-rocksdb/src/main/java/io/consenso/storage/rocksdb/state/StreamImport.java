@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import io.consenso.UserData;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,10 @@ final class StreamImport implements TableLoader {
             changes = indexes.changes(batch, table.name(), encodedKey, encodedValue);
         } catch (RuntimeException e) {
             // Unlike a command, a stream has no sender that knows the row.
-            throw new IllegalArgumentException(
-                    "the row " + key + " of " + table + " does not fit its indexes: " + e.getMessage(), e);
+            throw UserData.summarize(
+                    new IllegalArgumentException(
+                            "the row " + key + " of " + table + " does not fit its indexes: " + e.getMessage(), e),
+                    "a row of " + table + " does not fit its indexes");
         }
         batch.put(table.name(), encodedKey, encodedValue);
         changes.forEach(change -> batch.put(change.family(), change.entry().key, change.entry().value));

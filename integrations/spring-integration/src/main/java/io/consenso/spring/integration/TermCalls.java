@@ -3,6 +3,7 @@
 package io.consenso.spring.integration;
 
 import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.spi.Host;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -154,8 +155,7 @@ final class TermCalls {
     }
 
     private void revokeApart() {
-        Throwable stack = new Throwable("the stack of " + thread.getName());
-        stack.setStackTrace(thread.getStackTrace());
+        Throwable stack = UserData.stack("the stack of " + thread.getName(), thread.getStackTrace());
         CompletableFuture<Void> endpoints = CompletableFuture.runAsync(this::keepEndpointsStopped, threads);
         LOG.warn(
                 "The role {} has ended, but a callback blocks. Revoking it on other threads. This process becomes a"

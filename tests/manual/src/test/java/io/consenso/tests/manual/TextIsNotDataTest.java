@@ -35,7 +35,7 @@ class TextIsNotDataTest {
     /** Each class with its number of matches. */
     private static final String ALLOWED = """
             # An older release sends only the words.
-            GroupStatus 2, HandshakeRules 1
+            DifferenceText 2, GroupStatus 2, HandshakeRules 1
             # Stored data: the code of a rejection is part of its text, and only the engine's name tags a hard state.
             ConsensusException 3, StoredHistory 1
             # The operating system, the JDK, RocksDB and the SDK of S3 give no code.

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.ReplicatedState;
+import io.consenso.UserData;
 import io.consenso.runtime.internal.core.request.CallbackTurns;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
@@ -226,7 +227,9 @@ final class QueryRunner {
         IOError cause = new IOError(error.get());
         fault.accept(cause);
         callbacks.fail(
-                read.future(), new ConsensusException.Halted("the disk of this replica has failed: " + cause, cause));
+                read.future(),
+                new ConsensusException.Halted(
+                        "the disk of this replica has failed: " + UserData.describe(cause), UserData.hide(cause)));
         return true;
     }
 

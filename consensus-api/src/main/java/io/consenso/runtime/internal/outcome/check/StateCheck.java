@@ -237,7 +237,7 @@ public final class StateCheck implements StatePart, OtherCapture {
             try {
                 digest(outcome);
             } catch (Throwable t) {
-                outcome.setProblem(wanted == index ? ForeignText.line(t.toString()) : "it was interrupted");
+                outcome.setProblem(wanted == index ? ForeignText.line(context.describe(t)) : "it was interrupted");
                 Optional<IOException> error = machine.feature(DiskState.class).flatMap(DiskState::diskError);
                 if (wanted == index && error.isPresent()) {
                     apply.reportFault(new IOError(error.get()));

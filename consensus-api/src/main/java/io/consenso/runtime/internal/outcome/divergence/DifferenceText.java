@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,35 +28,78 @@ final class DifferenceText {
 
     private DifferenceText() {}
 
+    /** The first call that differs. Its number counts the calls of the entry from 0. */
+    record Difference(EntryOutcome own, int number, SealedCall sealed, PeerId self) {
+        private CallOutcome call() {
+            return own.calls().get(number);
+        }
+
+        /** Returns the whole command, or null if the call is that of another method. */
+        @Nullable
+        Bytes command() {
+            return call().reply() == null ? null : call().subject();
+        }
+
+        /** Returns a text with the command and both outcomes. */
+        String withValues() {
+            CallOutcome call = call();
+            String subject = call.reply() == null
+                    ? "the call of " + call.subject().toUtf8() + "()"
+                    : "the command " + show(call.subject());
+            return sentence(subject + " in entry " + own.index(), reply(sealed), reply(call), DifferenceText::show);
+        }
+
+        /** Returns a text that names only the entry, the kinds of the outcomes, and the table. */
+        String withoutValues() {
+            CallOutcome call = call();
+            Reply reply = call.reply();
+            String subject = (reply == null ? "a call of " + call.subject().toUtf8() + "()" : "a command")
+                    + " in entry " + own.index() + (own.callCount() > 1 ? " (call " + (number + 1) + ")" : "");
+            boolean hasSealedReply = sealed.kind() == SealWriter.WHOLE || sealed.kind() == SealWriter.HASHED;
+            String computed;
+            if (reply == null || reply.isRejection()) {
+                computed = reply == null ? "no reply" : "a rejection";
+            } else if (hasSealedReply) {
+                computed = sealed.hasReplyOf(call) ? "the same reply" : "another reply";
+            } else {
+                computed = "a reply";
+            }
+            return sentence(subject, hasSealedReply ? "a reply" : reply(sealed), computed, DifferenceText::kindOf);
+        }
+
+        private String sentence(
+                String subject, String acknowledged, String computed, Function<Effect, String> effects) {
+            Set<Short> known = new HashSet<>(sealed.effects());
+            return subject + " was acknowledged with " + acknowledged
+                    + count(sealed.effects().size()) + ", but " + self
+                    + " computes " + computed + count(call().effects().size())
+                    + call().effects().stream()
+                            .filter(effect -> !known.contains((short) effect.hash()))
+                            .findFirst()
+                            .map(effect -> "; the first that differs is " + effects.apply(effect))
+                            .orElse("");
+        }
+    }
+
     /** Returns empty if the calls that both sides have kept do not show the difference. */
-    static Optional<String> find(EntryOutcome own, Bytes sealedCalls, PeerId self) throws MalformedFrameException {
+    static Optional<Difference> find(EntryOutcome own, Bytes sealedCalls, PeerId self) throws MalformedFrameException {
         SealReader reader = new SealReader(sealedCalls);
         for (int i = 0; i < own.calls().size() && reader.hasMore(); i++) {
             CallOutcome call = own.calls().get(i);
             SealedCall sealed = SealedCall.read(reader);
             if (!sealed.hasReplyOf(call) || !sealed.hasEffectsOf(call)) {
-                String subject = call.reply() == null
-                        ? "the call of " + call.subject().toUtf8() + "()"
-                        : "the command " + show(call.subject());
-                return Optional.of(subject + " in entry " + own.index() + " was acknowledged with " + reply(sealed)
-                        + count(sealed.effects().size()) + ", but " + self + " computes " + reply(call)
-                        + count(call.effects().size()) + firstOther(call, sealed));
+                return Optional.of(new Difference(own, i, sealed, self));
             }
         }
         return Optional.empty();
     }
 
-    /** Returns the whole command that {@link #find} describes, if there is one. */
-    static @Nullable Bytes command(EntryOutcome own, Bytes sealedCalls) throws MalformedFrameException {
-        SealReader reader = new SealReader(sealedCalls);
-        for (int i = 0; i < own.calls().size() && reader.hasMore(); i++) {
-            CallOutcome call = own.calls().get(i);
-            SealedCall sealed = SealedCall.read(reader);
-            if (!sealed.hasReplyOf(call) || !sealed.hasEffectsOf(call)) {
-                return call.reply() == null ? null : call.subject();
-            }
-        }
-        return null;
+    /**
+     * Returns whether a peer's description of a difference is free of values. Release 0.8 quotes them, and its descriptions
+     * begin with other words.
+     */
+    static boolean hasNoValues(String description) {
+        return description.startsWith("a command") || description.startsWith("a call");
     }
 
     private static String reply(SealedCall sealed) {
@@ -80,13 +124,14 @@ final class DifferenceText {
         return effects == 0 ? "" : " and " + effects + (effects == 1 ? " change" : " changes");
     }
 
-    private static String firstOther(CallOutcome call, SealedCall sealed) {
-        Set<Short> acknowledged = new HashSet<>(sealed.effects());
-        return call.effects().stream()
-                .filter(effect -> !acknowledged.contains((short) effect.hash()))
-                .findFirst()
-                .map(effect -> "; the first that differs is " + show(effect))
-                .orElse("");
+    private static String kindOf(Effect effect) {
+        return switch (effect.kind()) {
+            case EVENT -> "an event";
+            case TIMER -> "a timer";
+            case LEASE -> "a lease timer";
+            case ROW -> "a row of " + ForeignText.line(effect.name(), TEXT_BYTES_MAX);
+            case CHANGES -> show(effect);
+        };
     }
 
     private static String show(Effect effect) {

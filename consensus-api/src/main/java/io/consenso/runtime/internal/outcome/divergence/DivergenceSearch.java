@@ -207,8 +207,9 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         }
         results.report(from, Digests.decode(report.getResults()));
         states.report(from, Digests.decode(report.getState()));
+        boolean mayShow = context.host().showsUserData() || DifferenceText.hasNoValues(report.getDifference());
         DigestReport cleaned = report.toBuilder()
-                .setDifference(ForeignText.line(report.getDifference(), DIFFERENCE_LENGTH_MAX))
+                .setDifference(mayShow ? ForeignText.line(report.getDifference(), DIFFERENCE_LENGTH_MAX) : "")
                 .build();
         reports.put(from, new DigestReports.MemberReport(envelope.storageId(), envelope.version(), cleaned));
         if (report.hasVerdict()) {

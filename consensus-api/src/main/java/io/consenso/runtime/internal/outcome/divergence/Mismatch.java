@@ -10,6 +10,6 @@ package io.consenso.runtime.internal.outcome.divergence;
  * @param isBinding whether the seal is presumed to be right. That is so if this replica {@linkplain Replay replays} the
  *     entry, and no newer build has written the seal. Only a majority excuses a binding mismatch, and that majority
  *     needs a member that saw the entry when it was new
- * @param text names the entry, the command and both outcomes, as far as they are known
+ * @param text names the entry and what differs, as far as that is known
  */
 public record Mismatch(long index, boolean isFirst, boolean isBinding, String text) {}

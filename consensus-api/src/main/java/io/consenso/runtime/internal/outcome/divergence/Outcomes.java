@@ -9,6 +9,7 @@ import io.consenso.EffectSource;
 import io.consenso.ForeignText;
 import io.consenso.MigratingState;
 import io.consenso.ReplicatedState;
+import io.consenso.UserData;
 import io.consenso.Version;
 import io.consenso.ViewableState;
 import io.consenso.internal.calls.Leases;
@@ -185,8 +186,11 @@ public final class Outcomes implements StatePart, StateTrust {
 
     /** Reports a command that this build cannot decode, although it lets no such command enter the log. */
     private void undecodable(Command command) {
-        String text = "the command " + DifferenceText.show(command.payload()) + " in entry " + command.index()
-                + " has entered the log, but " + context.self() + " cannot decode it";
+        String quoted = "the command " + DifferenceText.show(command.payload());
+        String problem =
+                " in entry " + command.index() + " has entered the log, but " + context.self() + " cannot decode it";
+        UserData.log("{}: {}{}", context.name(), quoted, problem);
+        String text = (context.host().showsUserData() ? quoted : "a command") + problem;
         if (hasSeals) {
             seals.suspect(new Mismatch(command.index(), true, true, text));
         } else if (!hasWarned) {
@@ -201,7 +205,10 @@ public final class Outcomes implements StatePart, StateTrust {
         if (!hasSeals || guard.acceptsDifferences() || !replay.covers(index, timeMillis)) {
             return false;
         }
-        String text = "entry " + index + " fails on " + context.self() + " with " + failure.getMessage();
+        UserData.log("{}: entry {} fails", context.name(), index, failure);
+        String text = context.host().showsUserData()
+                ? "entry " + index + " fails on " + context.self() + " with " + failure.getMessage()
+                : "a call in entry " + index + " fails on " + context.self() + " with " + UserData.reason(failure);
         seals.suspect(new Mismatch(index, true, true, ForeignText.line(text)));
         return true;
     }

@@ -4,8 +4,10 @@ package io.consenso.runtime.internal.outcome.divergence;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.outcome.divergence.DifferenceText.Difference;
 import io.consenso.runtime.internal.outcome.divergence.SealReader.SealedCall;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayDeque;
@@ -245,8 +247,10 @@ public final class Seals {
         if (observer != null && sealed.digest() == base.digest()) {
             observer.onMatch(sealed.index());
         } else if (observer != null) {
-            Mismatch found = describe(sealed.index(), sealed.digest(), sealed.calls(), build);
-            observer.onMismatch(found, found.isFirst() ? DifferenceText.command(base, sealed.calls()) : null);
+            Optional<Difference> found = firstDifference(sealed.index(), sealed.calls());
+            observer.onMismatch(
+                    mismatch(sealed.index(), sealed.digest(), found.map(Difference::withValues), build),
+                    found.map(Difference::command).orElse(null));
             observer = null;
         }
     }
@@ -310,8 +314,20 @@ public final class Seals {
     }
 
     private Mismatch describe(long index, int digest, Bytes calls, long build) throws MalformedFrameException {
-        Optional<String> found =
-                base.index() == index ? DifferenceText.find(base, calls, context.self()) : Optional.empty();
+        Optional<Difference> found = firstDifference(index, calls);
+        found.ifPresent(difference -> UserData.log("{}: {}", context.name(), difference.withValues()));
+        return mismatch(
+                index,
+                digest,
+                found.map(context.host().showsUserData() ? Difference::withValues : Difference::withoutValues),
+                build);
+    }
+
+    private Optional<Difference> firstDifference(long index, Bytes calls) throws MalformedFrameException {
+        return base.index() == index ? DifferenceText.find(base, calls, context.self()) : Optional.empty();
+    }
+
+    private Mismatch mismatch(long index, int digest, Optional<String> found, long build) {
         String text = found.orElseGet(() -> "the entries up to " + index + " were acknowledged with the digest "
                 + Integer.toHexString(digest) + ", but " + context.self() + " computes "
                 + Integer.toHexString(base.digest()));
