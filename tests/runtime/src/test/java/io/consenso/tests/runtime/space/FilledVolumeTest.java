@@ -85,6 +85,7 @@ class FilledVolumeTest {
      * @param nominalMebibytes the size of the volume while the state opens, which decides the sizes of its files
      * @param refusedFor how long commands are refused before the release
      * @param delay between the release and the first deletion
+     * @param holdsView whether a query keeps the rows until some seconds after the deletions, or until one is refused
      */
     private record Plan(
             long nominalMebibytes,
@@ -93,7 +94,8 @@ class FilledVolumeTest {
             boolean migrates,
             Duration refusedFor,
             boolean takesSnapshot,
-            Duration delay) {
+            Duration delay,
+            boolean holdsView) {
         static Plan draw(SplittableRandom random) {
             long mebibytes = random.nextInt(4) == 0 ? random.nextLong(900, 1_500) : random.nextLong(128, 500);
             long nominal = mebibytes >= 900 ? 8_192 : mebibytes >= 400 ? 1_024 : mebibytes;
@@ -105,7 +107,8 @@ class FilledVolumeTest {
                     random.nextInt(3) == 0,
                     Duration.ofSeconds(random.nextInt(3) * 3L),
                     random.nextBoolean(),
-                    Duration.ofSeconds(random.nextInt(3) * 4L));
+                    Duration.ofSeconds(random.nextInt(3) * 4L),
+                    random.nextBoolean());
         }
     }
 
@@ -131,14 +134,18 @@ class FilledVolumeTest {
             System.out.println(albums + " MiB of rows, " + full + " MiB free, "
                     + node.replica().migration());
 
+            Runnable endQuery = plan.holdsView() ? node.beginQuery() : () -> {};
             assertThat(node.trySend(-1, Duration.ofSeconds(5)))
                     .as("the first deletion")
                     .isTrue();
             for (long album = 2; album <= albums; album++) {
-                if (album % 4 != 0) {
+                if (album % 4 != 0 && !node.trySend(-album, Duration.ZERO)) {
+                    endQuery.run();
                     node.send(-album);
                 }
             }
+            node.runFor(Duration.ofSeconds(plan.holdsView() ? 5 : 0));
+            endQuery.run();
             // Neither a query nor a command may be needed for this.
             long wanted = Math.max(full + albums / 4, plan.mebibytes() * 3 / 4 - albums / 2);
             int version = node.version();

@@ -11,6 +11,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -113,6 +114,15 @@ final class SmallVolumeNode implements AutoCloseable {
 
     long rowsOf(long album) throws Exception {
         return replica.typed(Albums.SCHEMA).query(album).get();
+    }
+
+    /** Returns when a query has a view of the current rows. It keeps that view until the result is run. */
+    Runnable beginQuery() throws Exception {
+        var hasBegun = new CompletableFuture<Boolean>();
+        var mayEnd = new CompletableFuture<Boolean>();
+        var _ = replica.read(TableView.class, _ -> hasBegun.complete(true) && mayEnd.join());
+        await("the query", hasBegun::isDone);
+        return () -> mayEnd.complete(true);
     }
 
     void await(String what, Callable<Boolean> condition) throws Exception {

@@ -131,10 +131,10 @@ final class RangeCompactions {
         }
     }
 
+    /** Another compaction may have moved the tombstone into the last level, while a snapshot still had the rows. */
     private void compact(Job job, ColumnFamilyHandle family) throws RocksDBException {
         if (family.getID() == job.family()
-                && !compactions.run(
-                        db, family, job.lower(), job.upper(), BottommostLevelCompaction.kIfHaveCompactionFilter)) {
+                && !compactions.run(db, family, job.lower(), job.upper(), BottommostLevelCompaction.kForceOptimized)) {
             synchronized (this) {
                 waiting.add(job);
             }
