@@ -58,12 +58,7 @@ public final class ManualCompactions {
         running.remove(options);
     }
 
-    /** Returns how many compactions are running, or wait for a thread of RocksDB. */
-    public synchronized int count() {
-        return running.size();
-    }
-
-    /** Makes the running compactions end soon. */
+    /** Makes the running compactions end soon. One that waits for an automatic compaction ends only after that. */
     public synchronized void cancel() {
         running.forEach(options -> options.setCanceled(true));
     }

@@ -47,12 +47,11 @@ class ManualCompactionsTest {
             while (limiter.getTotalBytesThrough() == flushed && !running.isDone()) {
                 Thread.sleep(10);
             }
-            assertThat(compactions.count()).isOne();
+            assertThat(running.isDone()).isFalse();
 
             compactions.cancel();
 
             assertThat(running.get(5, TimeUnit.MINUTES)).isFalse();
-            assertThat(compactions.count()).isZero();
             limiter.setBytesPerSecond(1L << 30);
             assertThat(compactions.run(db, db.getDefaultColumnFamily(), null, null, kForce))
                     .isTrue();

@@ -56,6 +56,7 @@ public final class SharedSpace {
     private long retryAtNanos = System.nanoTime();
     private long retryNanos = RETRY_NANOS;
     private long storedAtRetryBytes;
+    private boolean hasAborted;
     private volatile Admitted admitted = Admitted.ALL;
 
     /** Which compactions may begin. */
@@ -87,8 +88,9 @@ public final class SharedSpace {
      * What one database takes; see {@link States}.
      *
      * @param compactions the sizes of the compactions that may come next
+     * @param mayRunAutoCompaction whether a compaction is running that is not known to be manual
      */
-    public record Usage(long storedBytes, long memtableBytes, List<Long> compactions, boolean runsAutoCompaction) {
+    public record Usage(long storedBytes, long memtableBytes, List<Long> compactions, boolean mayRunAutoCompaction) {
         public static final Usage NONE = new Usage(0, 0, List.of(), false);
     }
 
@@ -165,13 +167,15 @@ public final class SharedSpace {
         if (room < 0 || (spare < 0 && admitted == Admitted.ALL)) {
             retryAtNanos = now + (admitted == Admitted.ALL ? RETRY_NANOS : retryNanos);
         }
-        // Until the retry, compactions need extra room. Otherwise one that was just aborted would begin again at once.
-        boolean isEarly = now - retryAtNanos < 0;
-        if (spare >= (isEarly ? states.marginBytes() : 0)) {
+        // After an abort, automatic compactions need extra room. Otherwise the same one would begin and be aborted
+        // again.
+        hasAborted |= room < 0 && !compacting.isEmpty();
+        if (spare >= (hasAborted ? states.marginBytes() : 0)) {
             admitted = Admitted.ALL;
             retryNanos = RETRY_NANOS;
+            hasAborted = false;
         } else {
-            admitted = isEarly || !compacting.isEmpty() ? Admitted.NONE : Admitted.MANUAL;
+            admitted = now - retryAtNanos < 0 || !compacting.isEmpty() ? Admitted.NONE : Admitted.MANUAL;
         }
         if (room < 0) {
             databases.forEach(Database::cancelManualCompactions);
@@ -196,7 +200,7 @@ public final class SharedSpace {
         }
     }
 
-    /** Adds the databases that run an automatic compaction to the list. */
+    /** Adds the databases that may run an automatic compaction to the list. */
     private States measure(List<Database> compacting) {
         List<Long> compactions = new ArrayList<>();
         long stored = 0;
@@ -206,7 +210,7 @@ public final class SharedSpace {
             stored += usage.storedBytes();
             memtables += usage.memtableBytes();
             compactions.addAll(usage.compactions());
-            if (usage.runsAutoCompaction()) {
+            if (usage.mayRunAutoCompaction()) {
                 compacting.add(database);
             }
         }

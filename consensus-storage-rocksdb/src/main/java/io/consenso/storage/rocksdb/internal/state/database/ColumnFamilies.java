@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -44,6 +45,7 @@ public final class ColumnFamilies {
     private final Map<ReadOptions, Map<String, Family>> pinned = new ConcurrentHashMap<>();
     private final SharedDatabase shared;
     private volatile Map<String, Family> current;
+    private Consumer<ColumnFamilyHandle> onCreated = _ -> {};
 
     /** The dropped families whose handles are still open, and whose files therefore stay. Guarded by this. */
     private final List<Family> dropped = new ArrayList<>();
@@ -130,6 +132,11 @@ public final class ColumnFamilies {
         return current.values().stream().map(Family::handle).toList();
     }
 
+    /** Sets the listener for new families. It is called when a family is current, and before its first write. */
+    void onCreated(Consumer<ColumnFamilyHandle> listener) {
+        onCreated = listener;
+    }
+
     ColumnFamilyHandle findOrCreate(String name) throws RocksDBException {
         Family family = current.get(name);
         if (family == null) {
@@ -139,6 +146,7 @@ public final class ColumnFamilies {
             Map<String, Family> more = new HashMap<>(current);
             more.put(name, family);
             current = Map.copyOf(more);
+            onCreated.accept(family.handle());
         }
         return family.handle();
     }

@@ -47,6 +47,13 @@ final class DatabaseSpace implements SharedSpace.Database {
     private boolean hasLeft;
     private volatile boolean isHeld;
 
+    /**
+     * Whether this database has been seen without any compaction since it was held. Only then is a running compaction
+     * known to be manual. RocksDB counts both kinds together, and leaves out a manual one that waits for an automatic
+     * one, so subtracting the manual ones could hide an automatic one.
+     */
+    private boolean compactsOnlyManually;
+
     // The result of the last measurement of the files, and the versions of the families at that time.
     private Usage files = Usage.NONE;
     private List<Long> versions = List.of();
@@ -90,6 +97,7 @@ final class DatabaseSpace implements SharedSpace.Database {
     }
 
     void attach() {
+        families.onCreated(this::holdNewFamily);
         settings.sharedSpace().ifPresent(space -> space.add(this));
     }
 
@@ -114,10 +122,10 @@ final class DatabaseSpace implements SharedSpace.Database {
             files = new Usage(stored, 0, found, false);
             versions = current;
         }
-        // In this order, a manual compaction that begins or ends meanwhile is not taken for an automatic one.
-        int before = manual.count();
-        long automatic = db.getLongProperty("rocksdb.num-running-compactions") - Math.max(before, manual.count());
-        return new Usage(files.storedBytes() + memtables, memtables, files.compactions(), automatic > 0);
+        boolean isCompacting = db.getLongProperty("rocksdb.num-running-compactions") > 0;
+        compactsOnlyManually |= isHeld && !isCompacting;
+        return new Usage(
+                files.storedBytes() + memtables, memtables, files.compactions(), isCompacting && !compactsOnlyManually);
     }
 
     /**
@@ -142,9 +150,10 @@ final class DatabaseSpace implements SharedSpace.Database {
     }
 
     @Override
-    public void setHeld(boolean holds) {
+    public synchronized void setHeld(boolean holds) {
         call(handles -> handles.stream().map(family -> setHeld(family, holds)).toList(), List.of());
         isHeld = holds;
+        compactsOnlyManually = false;
     }
 
     private boolean setHeld(ColumnFamilyHandle family, boolean holds) {
@@ -161,6 +170,12 @@ final class DatabaseSpace implements SharedSpace.Database {
             // On a full disk, RocksDB changes the option, and then fails to write its file of options.
             LOG.debug("the options in {} were not stored", settings.directory(), e);
             return false;
+        }
+    }
+
+    private synchronized void holdNewFamily(ColumnFamilyHandle family) {
+        if (isHeld) {
+            setHeld(family, true);
         }
     }
 
