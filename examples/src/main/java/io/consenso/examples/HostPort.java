@@ -30,6 +30,12 @@ public final class HostPort {
         return Addresses.format(address);
     }
 
+    /** Returns whether only this machine can reach the address. It looks up a name, and returns false if that fails. */
+    public static boolean isLoopback(InetSocketAddress address) {
+        InetSocketAddress resolved = resolved(address);
+        return !resolved.isUnresolved() && resolved.getAddress().isLoopbackAddress();
+    }
+
     public static InetSocketAddress resolved(InetSocketAddress address) {
         return new InetSocketAddress(address.getHostString(), address.getPort());
     }

@@ -65,14 +65,19 @@ public class LocalProcess {
         start(Map.of());
     }
 
-    /** Starts the process with these environment variables added to those of this JVM, except its {@code CONSENSO_*}. */
+    /**
+     * Starts the process with these environment variables added to those of this JVM. Of its {@code CONSENSO_*}, only
+     * {@code CONSENSO_SECRET_FILE} is passed on, because the clients in this JVM use that secret.
+     */
     public final void start(Map<String, String> environment) throws IOException {
         Files.createDirectories(Objects.requireNonNull(log.toAbsolutePath().getParent()));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         // A node warns of a variable that its flags contradict.
-        builder.environment().keySet().removeIf(name -> name.startsWith("CONSENSO_"));
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.startsWith("CONSENSO_") && !name.equals(NodeVariables.SECRET_FILE));
         builder.environment().put(PARENT, Long.toString(ProcessHandle.current().pid()));
         builder.environment().putAll(environment);
         process = builder.start();

@@ -13,9 +13,16 @@ import picocli.CommandLine.ParseResult;
 
 /** Finds variables such as {@code CONSENSO_FOUNDING} that are meant to configure a node, which reads only its flags. */
 final class NodeVariables {
+    /** The transport reads this variable itself. */
+    static final String SECRET_FILE = "CONSENSO_SECRET_FILE";
+
     private NodeVariables() {}
 
-    /** Prints a warning if a variable is named like a flag, and the flags say something else. */
+    /**
+     * Prints a warning if a variable is named like a flag, and the flags say something else.
+     *
+     * @throws IllegalArgumentException if the variable names a secret or a password, because the node would run without it
+     */
     static void warnOfIgnored(CommandSpec node, Map<String, String> environment) {
         ParseResult parsed = node.commandLine().getParseResult();
         for (OptionSpec flag : node.options()) {
@@ -25,14 +32,17 @@ final class NodeVariables {
             }
             environment.forEach((variable, value) -> {
                 if (variable.startsWith("CONSENSO_")
+                        && !variable.equals(SECRET_FILE)
                         && words(variable).equals(words(flag.longestName()))
                         && !value.isBlank()
                         && !parsed.hasMatchedOption(flag)
                         && !agrees(flag, variable, value.strip(), parsed.expandedArgs())) {
-                    node.commandLine()
-                            .getErr()
-                            .println(variable + " has no effect, because a node reads only flags; use "
-                                    + flag.longestName());
+                    String problem =
+                            variable + " has no effect, because a node reads only flags; use " + flag.longestName();
+                    if (flag.longestName().matches(".*(secret|password).*")) {
+                        throw new IllegalArgumentException(problem);
+                    }
+                    node.commandLine().getErr().println(problem);
                 }
             });
         }

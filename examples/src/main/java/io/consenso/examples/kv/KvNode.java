@@ -16,6 +16,7 @@ import io.consenso.examples.Monitoring;
 import io.consenso.examples.Parts;
 import io.consenso.examples.kv.internal.server.Backend;
 import io.consenso.examples.kv.internal.server.ClientMemory;
+import io.consenso.examples.kv.internal.server.Passwords;
 import io.consenso.examples.kv.internal.server.RespServer;
 import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
@@ -29,7 +30,6 @@ import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
-import io.consenso.transport.netty.TlsOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -67,6 +67,7 @@ final class KvNode implements Closeable {
      *
      * @param network the id of the node, the addresses of all nodes, and TLS
      * @param resp the address where it listens for clients
+     * @param passwords what these clients must send
      * @param http the address for metrics and health checks
      * @param data the directory of the node
      * @param engine the consensus engine
@@ -85,6 +86,7 @@ final class KvNode implements Closeable {
     record Settings(
             NettyOptions network,
             InetSocketAddress resp,
+            Passwords passwords,
             Optional<InetSocketAddress> http,
             Path data,
             EngineFactory<?> engine,
@@ -104,7 +106,7 @@ final class KvNode implements Closeable {
             witnesses = List.copyOf(witnesses);
         }
 
-        /** Creates settings with the default limits. */
+        /** Creates settings with the default limits, and without passwords. */
         Settings(
                 NettyOptions network,
                 InetSocketAddress resp,
@@ -121,6 +123,7 @@ final class KvNode implements Closeable {
             this(
                     network,
                     resp,
+                    Passwords.NONE,
                     http,
                     data,
                     engine,
@@ -181,7 +184,8 @@ final class KvNode implements Closeable {
         if (settings.http().isPresent()) {
             parts.add(Monitoring.serve(node, settings.http().get()));
         }
-        parts.add(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads(), clients));
+        parts.add(RespServer.bind(
+                HostPort.resolved(settings.resp()), backend, settings.reads(), clients, settings.passwords()));
         if (autopilot != null) {
             // It closes first, so that the node serves while it waits for its removal.
             parts.add(autopilot);
@@ -204,7 +208,7 @@ final class KvNode implements Closeable {
                         .toList());
     }
 
-    static NettyOptions.Builder network(String id, String peers, @Nullable Path tls) {
+    static NettyOptions.Builder network(String id, String peers) {
         Map<String, InetSocketAddress> all = HostPort.parsePeers(peers);
         if (!all.containsKey(id)) {
             throw new IllegalArgumentException(
@@ -212,8 +216,7 @@ final class KvNode implements Closeable {
         }
         Map<PeerId, InetSocketAddress> byId = new HashMap<>();
         all.forEach((name, address) -> byId.put(PeerId.of(name), address));
-        NettyOptions.Builder network = NettyOptions.builder(PeerId.of(id), byId).cluster(CLUSTER);
-        return tls == null ? network : network.tls(TlsOptions.in(tls));
+        return NettyOptions.builder(PeerId.of(id), byId).cluster(CLUSTER);
     }
 
     static RocksOptions.Builder storage() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.examples.kv.internal.server.Passwords;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -36,16 +37,21 @@ final class LoadCommand implements Callable<Integer> {
     @Option(names = "--to", required = true, description = "Any node: host:port.")
     private InetSocketAddress to;
 
+    @Option(names = "--resp-password-file", paramLabel = "FILE", description = "Send the first password in this file.")
+    private Path passwordFile;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Files.isRegularFile(file)) {
             throw new IllegalArgumentException("--file: no such file: " + file);
         }
+        String password =
+                passwordFile == null ? null : Passwords.read(passwordFile).getFirst();
         Map<String, Long> counts = countWords();
         List<Map.Entry<String, Long>> words = List.copyOf(counts.entrySet());
         long total = counts.values().stream().mapToLong(Long::longValue).sum();
         System.out.printf(Locale.ROOT, "%s: %,d words, %,d distinct%n", file, total, words.size());
-        try (RetryingClient client = new RetryingClient(to)) {
+        try (RetryingClient client = new RetryingClient(to, password)) {
             try (Progress progress = new Progress("write ", words.size())) {
                 client.write(words, progress);
             }

@@ -13,6 +13,7 @@ import io.consenso.examples.ExampleCommand;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.SecurityFlags;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.ReplicaOptions;
@@ -62,8 +63,8 @@ final class NodeCommand implements Callable<Integer> {
             description = "Where to listen for the other nodes; its address in --peers unless given.")
     private InetSocketAddress listen;
 
-    @Option(names = "--resp", required = true, description = "Where to listen for clients.")
-    private InetSocketAddress resp;
+    @Mixin
+    private final RespFlags resp = new RespFlags();
 
     @Option(names = "--data", required = true, description = "Directory of the log and the snapshots.")
     private Path data;
@@ -124,11 +125,8 @@ final class NodeCommand implements Callable<Integer> {
             description = "Join an existing cluster; 'consenso add' adds this node. --peers names only this node.")
     private boolean join;
 
-    @Option(
-            names = "--tls",
-            description =
-                    "A directory with ca.crt, and tls.crt and tls.key or tls.p12, for mutual TLS between the nodes.")
-    private Path tls;
+    @Mixin
+    private final SecurityFlags security = new SecurityFlags();
 
     @Option(names = "--http", description = "Where to serve /metrics, /live and /ready.")
     private InetSocketAddress http;
@@ -170,13 +168,13 @@ final class NodeCommand implements Callable<Integer> {
         KvNode node = KvNode.start(settings);
         Runtime.getRuntime().addShutdownHook(new Thread(node::shutDown, "stop"));
         LocalProcess.exitWithParent();
-        System.out.println("node " + id + " serves clients on " + HostPort.show(resp) + ", data in " + data);
+        System.out.println("node " + id + " serves clients on " + HostPort.show(resp.address()) + ", data in " + data);
         new CountDownLatch(1).await();
         return 0;
     }
 
-    KvNode.Settings settings() {
-        NettyOptions.Builder network = KvNode.network(id, peers, tls);
+    KvNode.Settings settings() throws IOException {
+        NettyOptions.Builder network = security.apply(KvNode.network(id, peers));
         if (listen != null) {
             network.listen(listen);
         }
@@ -186,13 +184,14 @@ final class NodeCommand implements Callable<Integer> {
         }
         NettyOptions plain = network.build();
         Optional<AutopilotFlags.Settings> piloted = autopilot.settings(plain);
-        Optional<PartitionFlags.Settings> partitioned = partitions.settings(plain, resp, replicaOptions());
+        Optional<PartitionFlags.Settings> partitioned = partitions.settings(plain, resp.address(), replicaOptions());
         if (partitioned.isPresent() && autopilot.listsStandby()) {
             throw new IllegalArgumentException("--partitions cannot have stand-bys; use --archive for a second site");
         }
         return new KvNode.Settings(
                 piloted.map(each -> each.network(plain)).orElse(plain),
-                resp,
+                resp.address(),
+                resp.passwords(),
                 Optional.ofNullable(http),
                 data,
                 Protocol.named(engine).engine(electionTimeout),

@@ -111,7 +111,8 @@ final class PartitionedStore {
         }
         ClusterBackend backend = new ClusterBackend(
                 partitions::partition, bus::topology, copies, KvStore.ANSWER_BYTES_MAX, this::status);
-        parts.add(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads(), clients));
+        parts.add(RespServer.bind(
+                HostPort.resolved(settings.resp()), backend, settings.reads(), clients, settings.passwords()));
         // Only now may other nodes learn the address for clients.
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         parts.<AutoCloseable>add(timer::shutdown);

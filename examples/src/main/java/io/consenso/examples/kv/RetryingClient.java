@@ -15,7 +15,9 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.Response;
@@ -34,13 +36,18 @@ final class RetryingClient implements Closeable {
     private static final int TIMEOUT_MILLIS = 15_000;
 
     private final InetSocketAddress server;
+    private final JedisClientConfig config;
     private @Nullable Jedis jedis;
 
     /** Whether the server has partitions. After ASKING, it runs a command of any of them. */
     private boolean isCluster;
 
-    RetryingClient(InetSocketAddress server) {
+    RetryingClient(InetSocketAddress server, @Nullable String password) {
         this.server = server;
+        config = DefaultJedisClientConfig.builder()
+                .timeoutMillis(TIMEOUT_MILLIS)
+                .password(password)
+                .build();
     }
 
     void write(List<Map.Entry<String, Long>> words, Progress progress) throws IOException, InterruptedException {
@@ -133,7 +140,7 @@ final class RetryingClient implements Closeable {
 
     private Jedis connected() {
         if (jedis == null) {
-            jedis = new Jedis(server.getHostString(), server.getPort(), TIMEOUT_MILLIS);
+            jedis = new Jedis(server.getHostString(), server.getPort(), config);
         }
         return jedis;
     }

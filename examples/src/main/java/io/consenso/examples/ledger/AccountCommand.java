@@ -7,6 +7,7 @@ import io.consenso.FeedEvent;
 import io.consenso.ForeignText;
 import io.consenso.TypedGroup;
 import io.consenso.client.Client;
+import io.consenso.examples.SecurityFlags;
 import io.consenso.examples.ledger.KeyedLedger.Change;
 import io.consenso.examples.ledger.KeyedLedger.Keyed;
 import io.consenso.examples.ledger.Ledger.Answer;
@@ -14,10 +15,8 @@ import io.consenso.examples.ledger.Ledger.Booking;
 import io.consenso.examples.ledger.Ledger.Lookup;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
-import io.consenso.transport.netty.TlsOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -26,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,16 +40,16 @@ abstract class AccountCommand implements Callable<Integer> {
     @Option(names = "--at", description = "Addresses of nodes: host:port,host:port. Those of 'up' by default.")
     private String at = UpCommand.addresses(UpCommand.PORT);
 
-    @Option(names = "--tls", description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12.")
-    private Path tls;
+    @Mixin
+    private final SecurityFlags security = new SecurityFlags();
 
     abstract void run(TypedGroup<Change, Lookup, Answer, Booking> ledger)
             throws ExecutionException, InterruptedException;
 
     @Override
     public final Integer call() throws IOException, ExecutionException, InterruptedException {
-        NettyOptions.Builder network = NettyOptions.client(at);
-        try (var transport = NettyTransport.bind((tls == null ? network : network.tls(TlsOptions.in(tls))).build());
+        NettyOptions network = security.apply(NettyOptions.client(at)).build();
+        try (var transport = NettyTransport.bind(network);
                 var client = Client.open(transport, LedgerCommand.GROUP)) {
             run(client.typed(KeyedLedger.SCHEMA));
         }

@@ -15,6 +15,7 @@ import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Monitoring;
 import io.consenso.examples.Parts;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.SecurityFlags;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
@@ -23,7 +24,6 @@ import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
-import io.consenso.transport.netty.TlsOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -71,8 +71,8 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     @Option(names = "--http", description = "Where to serve /metrics, /live and /ready.")
     private InetSocketAddress http;
 
-    @Option(names = "--tls", description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12.")
-    private Path tls;
+    @Mixin
+    private final SecurityFlags security = new SecurityFlags();
 
     @Option(names = "--join", description = "Wait until a group adds this node. --peers names only this node.")
     private boolean join;
@@ -142,7 +142,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
         if (listen != null) {
             network.listen(listen);
         }
-        return (tls == null ? network : network.tls(TlsOptions.in(tls))).build();
+        return security.apply(network).build();
     }
 
     private ReplicaOptions options() {

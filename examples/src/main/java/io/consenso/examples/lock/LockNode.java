@@ -15,12 +15,10 @@ import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -34,9 +32,7 @@ final class LockNode {
     /**
      * The settings of a node.
      *
-     * @param self the id of the node
-     * @param peers the addresses of all nodes, including this one
-     * @param listen the address where it listens for the others
+     * @param network the id of the node, the addresses of all nodes, and their credential
      * @param data the directory of the node
      * @param file the guarded file, the same for all nodes
      * @param engine the consensus engine
@@ -44,16 +40,9 @@ final class LockNode {
      * @param turn how long the node keeps the lock each time
      */
     record Settings(
-            PeerId self,
-            Map<PeerId, InetSocketAddress> peers,
-            InetSocketAddress listen,
-            Path data,
-            Path file,
-            EngineFactory<?> engine,
-            Duration lease,
-            Duration turn) {
-        Settings {
-            peers = Map.copyOf(peers);
+            NettyOptions network, Path data, Path file, EngineFactory<?> engine, Duration lease, Duration turn) {
+        PeerId self() {
+            return network.self();
         }
     }
 
@@ -65,10 +54,7 @@ final class LockNode {
     /** Runs the node until the thread is interrupted. */
     void run() throws IOException, InterruptedException {
         PeerId self = settings.self();
-        NettyOptions network = NettyOptions.builder(self, settings.peers())
-                .cluster(CLUSTER)
-                .listen(settings.listen())
-                .build();
+        NettyOptions network = settings.network().toBuilder().cluster(CLUSTER).build();
         Files.createDirectories(settings.data());
         if (isOfFirstRelease()) {
             continueFirstRelease(network);

@@ -9,8 +9,10 @@ import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.SecurityFlags;
 import io.consenso.examples.internal.LaunchedNode;
 import io.consenso.examples.internal.Launcher;
+import io.consenso.transport.netty.NettyOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command line of the lock service. */
@@ -146,7 +149,8 @@ public final class LockService {
             @Option(names = "--engine", required = true) String engine,
             @Option(names = "--lease-ms", defaultValue = "2000") Duration lease,
             @Option(names = "--turn-ms", required = true) Duration turn,
-            @Option(names = "--parent") Long parent)
+            @Option(names = "--parent") Long parent,
+            @Mixin SecurityFlags security)
             throws IOException, InterruptedException {
         LocalProcess.exitWithParent();
         if (parent != null) {
@@ -159,10 +163,10 @@ public final class LockService {
         if (own == null) {
             throw new IllegalArgumentException("--id " + id + " is not among --peers");
         }
+        NettyOptions.Builder network =
+                NettyOptions.builder(PeerId.of(id), addresses).listen(listen == null ? own : listen);
         new LockNode(new LockNode.Settings(
-                        PeerId.of(id),
-                        addresses,
-                        listen == null ? own : listen,
+                        security.apply(network).build(),
                         file == null ? data.resolve(id) : data,
                         file == null ? data.resolve(FILE) : file,
                         Protocol.named(engine).engine(Protocol.ELECTION_TIMEOUT),

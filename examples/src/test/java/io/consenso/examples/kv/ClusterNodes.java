@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
 /** Nodes with partitions in this process, with real sockets and disks. They steer five times as fast as usual. */
@@ -37,6 +38,8 @@ final class ClusterNodes implements AutoCloseable {
     private final List<String> flags;
     private final List<Integer> ports = LocalCluster.freePorts(3 * IDS.size());
     private final Map<String, KvNode> running = new ConcurrentHashMap<>();
+    private final DefaultJedisClientConfig.Builder client =
+            DefaultJedisClientConfig.builder().timeoutMillis(TIMEOUT_MILLIS);
 
     ClusterNodes(Path data, String... flags) {
         this.data = data;
@@ -107,6 +110,7 @@ final class ClusterNodes implements AutoCloseable {
         return new KvNode.Settings(
                 usual.network(),
                 usual.resp(),
+                usual.passwords(),
                 usual.http(),
                 usual.data(),
                 usual.engine(),
@@ -133,8 +137,12 @@ final class ClusterNodes implements AutoCloseable {
         requireNonNull(running.remove(id)).close();
     }
 
+    void sendPassword(String password) {
+        client.password(password);
+    }
+
     Jedis connect(String id) {
-        return new Jedis(HOST, port(id), TIMEOUT_MILLIS);
+        return new Jedis(HOST, port(id), client.build());
     }
 
     <T> T call(String id, Function<Jedis, T> command) {

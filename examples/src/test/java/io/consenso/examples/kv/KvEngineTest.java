@@ -91,7 +91,7 @@ class KvEngineTest {
 
     private KvNode.Settings settings(Protocol protocol, int peerPort, int port) {
         return new KvNode.Settings(
-                KvNode.network("a", "a=127.0.0.1:" + peerPort, null).build(),
+                KvNode.network("a", "a=127.0.0.1:" + peerPort).build(),
                 InetSocketAddress.createUnresolved("127.0.0.1", port),
                 Optional.empty(),
                 data,

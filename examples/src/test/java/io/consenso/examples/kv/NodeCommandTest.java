@@ -10,8 +10,12 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.cli.Arguments;
 import io.consenso.examples.AutopilotFlags;
+import io.consenso.examples.kv.internal.server.Passwords;
 import io.consenso.examples.kv.internal.store.KvCommand;
+import io.consenso.transport.netty.ClusterSecret;
+import io.consenso.transport.netty.NettyOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,7 +139,7 @@ class NodeCommandTest {
     }
 
     private String announced(String resp, String flag) {
-        return settings("--partitions=4", "--members=a=one:1", resp, flag)
+        return settings("--partitions=4", "--members=a=one:1", "--resp-insecure", resp, flag)
                 .partitions()
                 .orElseThrow()
                 .self()
@@ -159,6 +163,53 @@ class NodeCommandTest {
     }
 
     @Test
+    void beyondLoopbackTheRedisPortNeedsAPasswordOrItsOwnFlag(@TempDir Path directory) throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), "one\r\n\n two \n");
+        for (String resp : List.of("--resp=0.0.0.0:2", "--resp=[::]:2", "--resp=192.0.2.1:2")) {
+            for (String flag : List.of("--insecure", "--secret-file=secret", "--tls=tls")) {
+                assertThatThrownBy(() -> settings(resp, flag))
+                        .hasMessageContainingAll("--resp-password-file FILE", "--resp-insecure");
+            }
+            assertThat(settings(resp, "--resp-insecure").passwords()).isSameAs(Passwords.NONE);
+            assertThat(settings(resp, "--resp-password-file=" + password).passwords())
+                    .isNotSameAs(Passwords.NONE);
+        }
+        assertThat(settings("--resp=localhost:2").passwords()).isSameAs(Passwords.NONE);
+        assertThat(Passwords.read(password)).containsExactly("one", "two");
+    }
+
+    @Test
+    void aFileThatIsNoListOfPasswordsIsRefused(@TempDir Path directory) throws IOException {
+        Path secret = directory.resolve("secret");
+        ClusterSecret.create(secret);
+        Map.of(
+                        Files.writeString(directory.resolve("blank"), " \n"),
+                        "must have a password",
+                        Files.writeString(directory.resolve("long"), "x".repeat(2_049)),
+                        "at most 2048 bytes",
+                        secret,
+                        "is a secret",
+                        directory,
+                        "must name a file",
+                        Path.of("hunter2"),
+                        "must name a file")
+                .forEach((file, message) -> assertThatThrownBy(() -> settings("--resp-password-file=" + file))
+                        .hasMessageContaining(message)
+                        .hasMessageNotContainingAny("hunter2", "consenso-secret"));
+    }
+
+    @Test
+    void theCredentialReachesTheTransport() {
+        NettyOptions closed =
+                settings("--secret-file=secret", "--resp-insecure").network();
+        assertThat(closed.usesTls()).isTrue();
+        assertThat(closed.insecure()).isFalse();
+        assertThat(settings("--insecure").network().insecure()).isTrue();
+        assertThatThrownBy(() -> settings("--secret-file=secret", "--tls=tls"))
+                .hasMessageStartingWith("--secret-file contradicts --tls");
+    }
+
+    @Test
     void valuesAreNotExpanded() {
         assertThat(settings("--data", "@pom.xml").data()).hasToString("@pom.xml");
         assertThat(settings("--data", "a$$b").data()).hasToString("a$$b");
@@ -178,10 +229,14 @@ class NodeCommandTest {
     }
 
     private KvNode.Settings settings(String... options) {
-        String usual = "--id=a --peers=a=one:1 --resp=one:2 --data=kv";
+        String usual = "--id=a --peers=a=one:1 --resp=127.0.0.1:2 --data=kv";
         line.parseArgs(
                 Stream.concat(Stream.of(usual.split(" ")), Stream.of(options)).toArray(String[]::new));
-        return command.settings();
+        try {
+            return command.settings();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Duration electionTimeout() {

@@ -10,8 +10,11 @@ import io.consenso.ReadMode;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.Protocol;
 import io.consenso.examples.kv.internal.request.RequestReader;
+import io.consenso.examples.kv.internal.server.ClientMemory;
 import io.consenso.examples.kv.internal.server.OddRequests;
+import io.consenso.examples.kv.internal.server.Passwords;
 import io.consenso.examples.kv.internal.server.RespClient;
+import io.consenso.examples.kv.internal.server.RespServer;
 import io.consenso.examples.kv.internal.server.Verb;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.runtime.ReplicaOptions;
@@ -72,7 +75,7 @@ class RedisComparisonTest {
                 .isTrue();
         isRedis72 = !RespClient.exchange(redisPort, "INFO server\n").contains("redis_version:7.0.");
         node = KvNode.start(new KvNode.Settings(
-                KvNode.network("a", "a=127.0.0.1:" + ports.get(2), null).build(),
+                KvNode.network("a", "a=127.0.0.1:" + ports.get(2)).build(),
                 InetSocketAddress.createUnresolved("127.0.0.1", port),
                 Optional.empty(),
                 directory.resolve("kv"),
@@ -205,6 +208,41 @@ class RedisComparisonTest {
     @Test
     void anUnknownUser() throws IOException {
         requireSame("HELLO 3 AUTH other secret\nGET k\n");
+    }
+
+    /** Redis gets a password for this test, and a second server of the store has the same one. */
+    @Test
+    void passwords() throws IOException {
+        int ours = LocalCluster.freePorts(1).getFirst();
+        try (FakeReplica replica = new FakeReplica();
+                RespServer _ = RespServer.bind(
+                        new InetSocketAddress("127.0.0.1", ours),
+                        replica.backend(),
+                        ReadMode.LINEARIZABLE,
+                        ClientMemory.ofHeap(10),
+                        Passwords.required(List.of("right")))) {
+            RespClient.exchange(redisPort, "CONFIG SET requirepass right\n");
+            for (String bytes : List.of(
+                    "GET k\nPING\nMULTI\nRESET\nHELLO 4\nHELLO 2 NOTHING\nQUIT\n",
+                    "AUTH\nAUTH a b c\nAUTH wrong\nAUTH ann right\nGET k\n",
+                    "HELLO 3 AUTH default wrong\nGET k\n",
+                    "HELLO 3\nAUTH right\nGET k\n",
+                    "HELLO 3 AUTH default right\nGET k\nRESET\nGET k\n",
+                    "AUTH default right\nAUTH wrong\nMULTI\nSET k v\nRESET\nAUTH right\nGET k\n",
+                    "*11\r\n",
+                    "*1\r\n$16385\r\n")) {
+                assertThat(withoutVersion(RespClient.exchange(ours, bytes)))
+                        .as("%s", bytes)
+                        .isEqualTo(withoutVersion(RespClient.exchange(redisPort, bytes)));
+            }
+        } finally {
+            RespClient.exchange(redisPort, "AUTH right\nCONFIG SET requirepass ''\n");
+        }
+    }
+
+    /** Redis 7.2 has added a word to the error for a HELLO without a password. */
+    private static String withoutVersion(String replies) {
+        return comparable("HELLO", replies).replace("<proto> ", "");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestReader {
     public static final int LINE_BYTES_MAX = 64 << 10;
+
+    // The limits for a client that still has to send its password. The first two are those of Redis.
+    private static final int UNADMITTED_WORDS_MAX = 10;
+    private static final int UNADMITTED_WORD_BYTES_MAX = 16 << 10;
+    private static final int UNADMITTED_LINE_BYTES_MAX = 4 << 10;
 
     /** The objects around a word. */
     private static final int WORD_OVERHEAD_BYTES = 64;
@@ -30,6 +36,7 @@ public final class RequestReader {
 
     private final int requestBytesMax;
     private final LongPredicate memory;
+    private final BooleanSupplier isAdmitted;
 
     private byte[] line = new byte[SHORT_LINE_BYTES];
     private int lineLength;
@@ -42,10 +49,16 @@ public final class RequestReader {
     private int filled;
     private long takenBytes;
 
-    /** @param memory takes so many bytes, or returns false */
-    public RequestReader(int requestBytesMax, LongPredicate memory) {
+    /**
+     * Creates a reader.
+     *
+     * @param memory takes so many bytes, or returns false
+     * @param isAdmitted false while the client still has to send its password, and may only send small requests
+     */
+    public RequestReader(int requestBytesMax, LongPredicate memory, BooleanSupplier isAdmitted) {
         this.requestBytesMax = requestBytesMax;
         this.memory = memory;
+        this.isAdmitted = isAdmitted;
     }
 
     /**
@@ -112,6 +125,7 @@ public final class RequestReader {
 
     /** Reads up to the line feed of an inline request, or up to one byte after the carriage return of a length. */
     private boolean readLine(ByteBuf in) throws ProtocolViolation {
+        int bytesMax = isAdmitted.getAsBoolean() ? LINE_BYTES_MAX : UNADMITTED_LINE_BYTES_MAX;
         while (!isLineComplete && in.isReadable()) {
             if (lineLength == line.length && !growLine()) {
                 return false;
@@ -119,7 +133,7 @@ public final class RequestReader {
             byte next = in.readByte();
             line[lineLength++] = next;
             isLineComplete = isInline() ? next == '\n' : lineLength > 1 && line[lineLength - 2] == '\r';
-            if (!isLineComplete && lineLength > LINE_BYTES_MAX) {
+            if (!isLineComplete && lineLength > bytesMax) {
                 throw new ProtocolViolation("too big "
                         + (isInline()
                                 ? "inline request"
@@ -166,6 +180,9 @@ public final class RequestReader {
         if (count == null || count > KvCommand.WORDS_MAX) {
             throw new ProtocolViolation("invalid multibulk length");
         }
+        if (count > UNADMITTED_WORDS_MAX && !isAdmitted.getAsBoolean()) {
+            throw new ProtocolViolation("unauthenticated multibulk length");
+        }
         wordsMissing = (int) Math.max(0, count);
         wordBytes = 0;
         clearLine();
@@ -178,6 +195,9 @@ public final class RequestReader {
         Long length = announced();
         if (length == null || length < 0 || length > requestBytesMax) {
             throw new ProtocolViolation("invalid bulk length");
+        }
+        if (length > UNADMITTED_WORD_BYTES_MAX && !isAdmitted.getAsBoolean()) {
+            throw new ProtocolViolation("unauthenticated bulk length");
         }
         if (wordBytes + length > requestBytesMax) {
             throw new ProtocolViolation("request longer than " + requestBytesMax + " bytes");

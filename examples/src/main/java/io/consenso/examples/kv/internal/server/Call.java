@@ -53,6 +53,9 @@ sealed interface Call {
 
     /** Converts a request. The call of an invalid one returns the error. */
     static Call of(Request request, Session session, Service service, ClientMemory clients) {
+        if (!session.isAdmitted() && !Verb.needsNoPassword(request)) {
+            return answered(new Reply.Failure("NOAUTH Authentication required."));
+        }
         try {
             Transaction transaction = session.transaction();
             return transaction.handles(request)

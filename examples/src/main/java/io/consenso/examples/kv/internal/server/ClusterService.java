@@ -93,7 +93,7 @@ final class ClusterService implements Service {
         } else if (verb == Verb.CONFIG) {
             return Config.call(node, request, clients);
         }
-        return new Call.Here(() -> session.answer(SERVER, verb, request));
+        return session.call(SERVER, verb, request);
     }
 
     private Map<String, Map<String, Object>> sections() {

@@ -38,7 +38,7 @@ final class GroupService implements Service {
         } else if (verb == Verb.CONFIG) {
             return Config.call(group, request, clients);
         }
-        return new Call.Here(() -> session.answer(SERVER, verb, request));
+        return session.call(SERVER, verb, request);
     }
 
     @Override

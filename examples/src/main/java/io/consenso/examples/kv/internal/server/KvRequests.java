@@ -64,8 +64,21 @@ final class KvRequests {
             case EXPIRE, PEXPIRE -> expire(request, verb == Verb.EXPIRE);
             case PERSIST -> new KvCommand(Op.PERSIST, args);
             case TTL, PTTL -> new KvCommand(Op.TTL, args.get(0), Bytes.ofLong(verb == Verb.TTL ? 1_000 : 1));
-            case MULTI, EXEC, DISCARD, UNWATCH, PING, ECHO, QUIT, INFO, HELLO, CLIENT, COMMAND, CONFIG, SELECT ->
-                throw new IllegalArgumentException(verb + " is answered by the connection");
+            case MULTI,
+                    EXEC,
+                    DISCARD,
+                    UNWATCH,
+                    PING,
+                    ECHO,
+                    QUIT,
+                    INFO,
+                    HELLO,
+                    AUTH,
+                    RESET,
+                    CLIENT,
+                    COMMAND,
+                    CONFIG,
+                    SELECT -> throw new IllegalArgumentException(verb + " is answered by the connection");
         };
     }
 

@@ -47,7 +47,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final ReadyConnections connections;
     private final ClientMemory.Account account;
-    private final RequestReader reader = new RequestReader(KvCommand.VALUE_BYTES_MAX, this::takeForRequest);
+    private final Session session;
+    private final RequestReader reader;
     private final RespWriter writer;
     private final Pipeline pipeline;
 
@@ -76,6 +77,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.connections = connections;
         this.account = account;
+        this.session = session;
+        reader = new RequestReader(KvCommand.VALUE_BYTES_MAX, this::takeForRequest, session::isAdmitted);
         writer = new RespWriter(channel, account, this::sent);
         pipeline = new Pipeline(
                 shared.service(), shared.reads(), session, shared.clients(), account, writer, this::advanceSoon);
@@ -177,6 +180,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
             RareWarning.HTTP.log(channel);
             hasEnded = true;
         } else {
+            if (session.lacksPassword() && session.isAdmitted() && !Verb.needsNoPassword(request)) {
+                RareWarning.NO_PASSWORD.log(channel);
+            }
             pipeline.add(request, takenBytes);
             hasEnded = name.equals("QUIT");
         }

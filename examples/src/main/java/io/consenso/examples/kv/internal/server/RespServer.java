@@ -48,14 +48,17 @@ public final class RespServer implements Closeable {
     private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(US_ASCII);
 
     private final RespConnection.Shared shared;
+    private final Passwords passwords;
     private final EventLoopGroup loops;
     private final Map<EventLoop, ReadyConnections> ready = new ConcurrentHashMap<>();
     private final Map<RespConnection, EventLoop> connections = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
     private final Channel channel;
 
-    private RespServer(InetSocketAddress address, RespConnection.Shared shared) throws IOException {
+    private RespServer(InetSocketAddress address, RespConnection.Shared shared, Passwords passwords)
+            throws IOException {
         this.shared = shared;
+        this.passwords = passwords;
         // Epoll is not faster here, and it fails if the client half-closes a channel whose reading is paused.
         int threads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
         // Replies that wait for slow clients must not use up scarce direct memory.
@@ -97,16 +100,22 @@ public final class RespServer implements Closeable {
      * @param reads the mode of GET and the other reads
      * @throws IOException if the address is not available
      */
-    public static RespServer bind(InetSocketAddress address, Backend backend, ReadMode reads, ClientMemory clients)
+    public static RespServer bind(
+            InetSocketAddress address, Backend backend, ReadMode reads, ClientMemory clients, Passwords passwords)
             throws IOException {
-        return new RespServer(address, new RespConnection.Shared(new GroupService(backend), reads, clients));
+        return new RespServer(address, new RespConnection.Shared(new GroupService(backend), reads, clients), passwords);
     }
 
     /** Does the same for partitions, with the protocol of Redis Cluster. */
     public static RespServer bind(
-            InetSocketAddress address, ClusterBackend backend, ReadMode reads, ClientMemory clients)
+            InetSocketAddress address,
+            ClusterBackend backend,
+            ReadMode reads,
+            ClientMemory clients,
+            Passwords passwords)
             throws IOException {
-        return new RespServer(address, new RespConnection.Shared(new ClusterService(backend), reads, clients));
+        return new RespServer(
+                address, new RespConnection.Shared(new ClusterService(backend), reads, clients), passwords);
     }
 
     private void serve(SocketChannel client) {
@@ -120,7 +129,7 @@ public final class RespServer implements Closeable {
         RespConnection connection = new RespConnection(
                 client,
                 shared,
-                new Session(lastId.incrementAndGet()),
+                new Session(lastId.incrementAndGet(), passwords),
                 account.get(),
                 ready.computeIfAbsent(client.eventLoop(), loop -> new ReadyConnections(loop, shared.service()::batch)));
         connections.put(connection, client.eventLoop());

@@ -9,6 +9,7 @@ import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The state of one connection. It answers the requests that do not need the replica. */
 final class Session {
@@ -17,12 +18,17 @@ final class Session {
 
     private static final int NAME_BYTES_MAX = 1_024;
 
+    /** The only user. */
+    private static final Bytes USER = Bytes.ofUtf8("default");
+
     private final long id;
+    private final Passwords passwords;
     private final Transaction transaction = new Transaction();
     private Bytes name = Bytes.EMPTY;
     private long protocol = 2;
     private boolean isReadOnly;
     private boolean isAsking;
+    private boolean hasSentPassword;
 
     /**
      * What a server says about itself.
@@ -32,8 +38,19 @@ final class Session {
      */
     record Server(String mode, List<Reply> commands) {}
 
-    Session(long id) {
+    Session(long id, Passwords passwords) {
         this.id = id;
+        this.passwords = passwords;
+    }
+
+    /** Returns whether the client may send every command. */
+    boolean isAdmitted() {
+        return hasSentPassword || !passwords.isRequired();
+    }
+
+    /** Returns whether the server has a password that this client has not sent. */
+    boolean lacksPassword() {
+        return !hasSentPassword && !passwords.isEmpty();
     }
 
     Transaction transaction() {
@@ -64,12 +81,19 @@ final class Session {
         return before;
     }
 
-    Reply answer(Server server, Verb verb, Request request) throws Refusal {
+    /**
+     * Converts a request. A client may send further requests without waiting for the reply, and these are converted at once.
+     * So what decides about them, such as a password, takes effect here. The name and the protocol change only when the
+     * call runs, because earlier requests may still wait.
+     */
+    Call call(Server server, Verb verb, Request request) throws Refusal {
         return switch (verb) {
+            case AUTH -> auth(request);
             case HELLO -> hello(server, request);
-            case CLIENT -> client(request);
-            case COMMAND -> command(server, request);
-            default -> answerStateless(verb, request);
+            case RESET -> reset();
+            case CLIENT -> new Call.Here(() -> client(request));
+            case COMMAND -> new Call.Here(() -> command(server, request));
+            default -> new Call.Here(() -> answerStateless(verb, request));
         };
     }
 
@@ -106,16 +130,65 @@ final class Session {
         return Reply.Status.OK;
     }
 
-    private Reply hello(Server server, Request request) throws Refusal {
-        Long version = request.size() > 1 ? Decimal.parse(request.word(1)) : Long.valueOf(protocol);
+    private Call auth(Request request) throws Refusal {
+        if (request.size() > 3) {
+            throw Refusal.syntax();
+        }
+        if (request.size() == 2 && passwords.isEmpty()) {
+            throw new Refusal("ERR AUTH <password> called without any password configured for the default user."
+                    + " Are you sure your configuration is correct?");
+        }
+        authenticate(
+                request.size() == 2 ? USER : request.word(1), request.words().getLast());
+        return Call.answered(Reply.Status.OK);
+    }
+
+    /** As in Redis, a client keeps its access after a wrong attempt. */
+    private void authenticate(Bytes user, Bytes password) throws Refusal {
+        if (!user.equals(USER) || !passwords.accepts(password)) {
+            throw new Refusal("WRONGPASS invalid username-password pair or user is disabled.");
+        }
+        hasSentPassword = true;
+    }
+
+    private Call reset() {
+        transaction.end(this);
+        isReadOnly = false;
+        hasSentPassword = false;
+        return new Call.Here(() -> {
+            name = Bytes.EMPTY;
+            protocol = 2;
+            return new Reply.Status("RESET");
+        });
+    }
+
+    private Call hello(Server server, Request request) throws Refusal {
+        Optional<Long> version = request.size() > 1 ? Optional.of(version(request.word(1))) : Optional.empty();
+        Optional<Bytes> wantedName = greet(request);
+        if (!isAdmitted()) {
+            throw new Refusal("NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
+                    + " <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP"
+                    + " protocol version at the same time");
+        }
+        return new Call.Here(() -> {
+            protocol = version.orElse(protocol);
+            name = wantedName.orElse(name);
+            return describe(server);
+        });
+    }
+
+    private static long version(Bytes word) throws Refusal {
+        Long version = Decimal.parse(word);
         if (version == null) {
             throw new Refusal("ERR Protocol version is not an integer or out of range");
         }
         if (version != 2 && version != 3) {
             throw new Refusal("NOPROTO unsupported protocol version");
         }
-        greet(request);
-        protocol = version;
+        return version;
+    }
+
+    private Reply describe(Server server) {
         return new Reply.Pairs(List.of(
                 Reply.bulk("server"),
                 Reply.bulk("redis"),
@@ -133,24 +206,24 @@ final class Session {
                 new Reply.Array(List.of())));
     }
 
-    /** Applies the options of HELLO. The only user is "default", with any password. */
-    private void greet(Request request) throws Refusal {
-        Bytes wanted = name;
-        boolean isKnownUser = true;
+    /** Checks the options of HELLO, including its password. Returns the name that it sets. */
+    private Optional<Bytes> greet(Request request) throws Refusal {
+        Optional<Bytes> wanted = Optional.empty();
+        List<Bytes> userAndPassword = List.of();
         for (int i = 2; i < request.size(); i++) {
             if (request.option(i).equals("AUTH") && i + 2 < request.size()) {
-                isKnownUser = request.word(i + 1).equals(Bytes.ofUtf8("default"));
+                userAndPassword = request.words().subList(i + 1, i + 3);
                 i += 2;
             } else if (request.option(i).equals("SETNAME") && i + 1 < request.size()) {
-                wanted = validName(request.word(++i));
+                wanted = Optional.of(validName(request.word(++i)));
             } else {
                 throw new Refusal("ERR Syntax error in HELLO option '" + request.text(i) + "'");
             }
         }
-        if (!isKnownUser) {
-            throw new Refusal("WRONGPASS invalid username-password pair or user is disabled.");
+        if (!userAndPassword.isEmpty()) {
+            authenticate(userAndPassword.getFirst(), userAndPassword.getLast());
         }
-        name = wanted;
+        return wanted;
     }
 
     private Reply client(Request request) throws Refusal {

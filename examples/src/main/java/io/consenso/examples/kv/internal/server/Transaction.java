@@ -23,6 +23,7 @@ import java.util.function.Function;
  */
 final class Transaction {
     private static final Set<String> OWN_COMMANDS = Set.of("MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH");
+    private static final Set<String> NEVER_QUEUED = Set.of("QUIT", "RESET");
     private static final Set<Verb> STATELESS = Set.of(Verb.PING, Verb.ECHO, Verb.SELECT, Verb.UNWATCH);
     private static final Reply QUEUED = new Reply.Status("QUEUED");
 
@@ -37,7 +38,7 @@ final class Transaction {
     }
 
     boolean handles(Request request) {
-        return isOpen ? !request.name().equals("QUIT") : OWN_COMMANDS.contains(request.name());
+        return isOpen ? !NEVER_QUEUED.contains(request.name()) : OWN_COMMANDS.contains(request.name());
     }
 
     /** Returns whether requests are kept in memory. */
@@ -108,7 +109,8 @@ final class Transaction {
         return steps.toCall(service);
     }
 
-    private void end(Session session) {
+    /** Drops the queued requests, and the effect of a refused WATCH. */
+    void end(Session session) {
         isOpen = false;
         isSpoiled = false;
         steps = new Steps();

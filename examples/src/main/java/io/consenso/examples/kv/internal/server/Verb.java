@@ -56,6 +56,8 @@ public enum Verb {
     QUIT(-1, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
     INFO(-1, Kind.CONNECTION, "loading stale"),
     HELLO(-1, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
+    AUTH(-2, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
+    RESET(1, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
     CLIENT(-2, Kind.CONNECTION, ""),
     COMMAND(-1, Kind.CONNECTION, "loading stale"),
     CONFIG(-2, Kind.CONNECTION, ""),
@@ -112,6 +114,12 @@ public enum Verb {
     static boolean describesServer(Request request) {
         Verb verb = BY_NAME.get(request.name());
         return verb == INFO || verb == COMMAND;
+    }
+
+    /** Returns whether a client may send the request before its password. */
+    static boolean needsNoPassword(Request request) {
+        Verb verb = BY_NAME.get(request.name());
+        return verb != null && verb.flags.contains("no_auth");
     }
 
     private static Refusal unknown(Request request) {

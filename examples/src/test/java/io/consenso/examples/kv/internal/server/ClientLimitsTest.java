@@ -63,7 +63,7 @@ class ClientLimitsTest {
         private final RespConnection connection = new RespConnection(
                 channel,
                 new RespConnection.Shared(new GroupService(backend), ReadMode.LINEARIZABLE, memory),
-                new Session(1),
+                new Session(1, Passwords.NONE),
                 memory.open().orElseThrow(),
                 ready);
         private final StringBuilder received = new StringBuilder();
@@ -334,7 +334,8 @@ class ClientLimitsTest {
     @Test
     void connectionsPastTheLimitAreRefusedAsInRedis() throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (RespServer server = RespServer.bind(address, backend, ReadMode.LOCAL, new ClientMemory(POOL_BYTES, 1));
+        try (RespServer server = RespServer.bind(
+                        address, backend, ReadMode.LOCAL, new ClientMemory(POOL_BYTES, 1), Passwords.NONE);
                 RespClient first = new RespClient(server.port())) {
             assertThat(first.call("PING")).isEqualTo("+PONG\r\n");
             for (int i = 0; i < 2 * RespServer.REFUSED_MAX; i++) {

@@ -106,11 +106,14 @@ class KvParserProperties {
     /** Returns the requests and the error. The data arrives in pieces, and memory is refused at random. */
     private static List<Object> read(String stream, int pieceBytes, Random refusals) {
         long[] taken = {0};
-        RequestReader reader = new RequestReader(REQUEST_BYTES_MAX, wanted -> {
-            boolean isGranted = refusals.nextBoolean();
-            taken[0] += isGranted ? wanted : 0;
-            return isGranted;
-        });
+        RequestReader reader = new RequestReader(
+                REQUEST_BYTES_MAX,
+                wanted -> {
+                    boolean isGranted = refusals.nextBoolean();
+                    taken[0] += isGranted ? wanted : 0;
+                    return isGranted;
+                },
+                () -> true);
         List<Object> found = new ArrayList<>();
         ByteBuf all = Unpooled.wrappedBuffer(stream.getBytes(ISO_8859_1));
         try {
@@ -153,7 +156,7 @@ class KvParserProperties {
     void anyRequestBecomesACommandOrARefusal(@ForAll Verb verb, @ForAll("words") List<String> args) {
         List<Bytes> words = new ArrayList<>(List.of(bytes(verb.name())));
         args.forEach(arg -> words.add(bytes(arg)));
-        Call call = Call.of(new Request(words), new Session(1), SERVICE, new ClientMemory(1, 1));
+        Call call = Call.of(new Request(words), new Session(1, Passwords.NONE), SERVICE, new ClientMemory(1, 1));
         if (call instanceof Call.Store store) {
             assertThat(KvCommand.decode(store.command().encode())).isEqualTo(store.command());
         }

@@ -49,7 +49,7 @@ public final class OddRequests {
         while (random.nextInt(6) > 0) {
             List<String> words =
                     random.nextInt(20) == 0 ? oneOfLines("MULTI", "MULTI x", "DISCARD x", "UNWATCH") : next();
-            if (!words.getFirst().matches("(?i)KEYS|SCAN|CONFIG|HELLO|CLIENT|COMMAND")) {
+            if (!words.getFirst().matches("(?i)KEYS|SCAN|CONFIG|HELLO|AUTH|RESET|CLIENT|COMMAND")) {
                 requests.add(words);
             }
         }
@@ -126,7 +126,7 @@ public final class OddRequests {
 
     private List<String> ofConnection() {
         String name = oneOf("a", "", "a b", "\u00e9", "x\n");
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(12)) {
             case 0 -> random.nextBoolean() ? List.of("PING") : List.of(oneOf("PING", "ECHO"), value());
             case 1 -> List.of("SELECT", oneOf(number(), "0", "2147483648"));
             case 2 -> List.of("HELLO", oneOf("2", "3", "2", "3", "1", "4", "x", ""));
@@ -137,6 +137,8 @@ public final class OddRequests {
             case 7 ->
                 isRedis72 ? List.of("CLIENT", "SETINFO", oneOf("lib-name", "LIB-VER", "no"), name) : List.of("PING");
             case 8 -> List.of("COMMAND", oneOf("COUNT", "NOTHING"));
+            case 9 -> List.of(anyCase("RESET"));
+            case 10 -> with(List.of("AUTH"), () -> List.of(oneOf("default", "secret")));
             default -> with(List.of(oneOf("NOTHING", "\u00c5\u00bfET", "", "n".repeat(200))), () -> List.of(value()));
         };
     }

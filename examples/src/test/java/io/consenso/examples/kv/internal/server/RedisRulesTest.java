@@ -39,7 +39,8 @@ class RedisRulesTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 replica.backend(),
                 ReadMode.LINEARIZABLE,
-                ClientMemory.ofHeap(100));
+                ClientMemory.ofHeap(100),
+                Passwords.NONE);
     }
 
     @AfterEach

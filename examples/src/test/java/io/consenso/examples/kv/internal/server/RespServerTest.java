@@ -50,7 +50,8 @@ class RespServerTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 replica.backend(),
                 ReadMode.LINEARIZABLE,
-                ClientMemory.ofHeap(100));
+                ClientMemory.ofHeap(100),
+                Passwords.NONE);
     }
 
     @AfterEach
@@ -189,7 +190,7 @@ class RespServerTest {
         assertThat(call("HELLO", "2", "AUTH", "default", "p")).startsWith(hello);
         assertThat(call("CLIENT", "SETINFO", "LIB-NAME", "x")).isEqualTo("+OK\r\n");
         assertThat(call("CLIENT", "SETINFO", "NO-SUCH", "x")).startsWith("-ERR Unrecognized option");
-        assertThat(call("COMMAND", "COUNT")).isEqualTo(":44\r\n");
+        assertThat(call("COMMAND", "COUNT")).isEqualTo(":46\r\n");
         assertThat(call("COMMAND", "DOCS")).isEqualTo("*0\r\n");
         assertThat(call("COMMAND"))
                 .startsWith("*44\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
@@ -333,7 +334,8 @@ class RespServerTest {
     @Test
     void aPortInUseIsAnErrorWithItsName() {
         InetSocketAddress taken = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port());
-        assertThatThrownBy(() -> RespServer.bind(taken, replica.backend(), ReadMode.LOCAL, ClientMemory.ofHeap(1)))
+        assertThatThrownBy(() -> RespServer.bind(
+                        taken, replica.backend(), ReadMode.LOCAL, ClientMemory.ofHeap(1), Passwords.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on localhost:" + server.port());
     }

@@ -51,7 +51,8 @@ class SlowReadersTest {
         String value = "$1000000\r\n" + "x".repeat(1_000_000) + "\r\n";
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (FakeReplica replica = new FakeReplica();
-                RespServer server = RespServer.bind(any, replica.backend(), ReadMode.LOCAL, ClientMemory.ofHeap(100));
+                RespServer server = RespServer.bind(
+                        any, replica.backend(), ReadMode.LOCAL, ClientMemory.ofHeap(100), Passwords.NONE);
                 Socket writer = send(server, "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n" + value)) {
             assertThat(writer.getInputStream().read()).isEqualTo('+');
             List<Socket> readers = new ArrayList<>();

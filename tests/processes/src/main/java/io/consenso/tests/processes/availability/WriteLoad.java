@@ -8,13 +8,12 @@ import io.consenso.ForeignText;
 import io.consenso.Words;
 import io.consenso.cli.Arguments;
 import io.consenso.examples.LocalProcess;
+import io.consenso.examples.SecurityFlags;
 import io.consenso.tests.processes.cluster.Seed;
 import io.consenso.transport.netty.NettyOptions;
-import io.consenso.transport.netty.TlsOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -22,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Writes and reads beside a group of an example, measures its pauses, and checks its answers. */
@@ -56,8 +56,8 @@ public final class WriteLoad implements Callable<Integer> {
     @Option(names = "--at", required = true, description = "Addresses of nodes: host:port,host:port.")
     private String at;
 
-    @Option(names = "--tls", description = "A directory with ca.crt, tls.crt and tls.key.")
-    private Path tls;
+    @Mixin
+    private final SecurityFlags security = new SecurityFlags();
 
     @Option(names = "--clients", description = "How many clients; 3 by default.")
     private int clients = 3;
@@ -111,10 +111,7 @@ public final class WriteLoad implements Callable<Integer> {
             throw new IllegalArgumentException("--clients is 1 to 64, --pause-ms from 0, and --timeout-seconds from 1");
         }
         String group = Words.keyword("--example", example, List.of("kv", "ledger"));
-        NettyOptions.Builder network = NettyOptions.client(at);
-        if (tls != null) {
-            network.tls(TlsOptions.in(tls));
-        }
+        NettyOptions.Builder network = security.apply(NettyOptions.client(at));
         boolean isKv = group.equals("kv");
         if (partitions < 0 || (partitions > 0 && !isKv)) {
             throw new IllegalArgumentException("--partitions is from 0, and only for kv");
