@@ -104,6 +104,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
         var factory = Protocol.named(engine).engine(Quantities.parseDuration(electionTimeout, TimeUnit.MILLISECONDS));
         NettyOptions network = flags.network();
         SslContext tls = flags.clientTls();
+        flags.requireProtectedClientUrls();
         AutopilotOptions autopilot = flags.autopilot();
         Member member = flags.member();
         Path data = flags.data();

@@ -5,6 +5,7 @@ package io.consenso.examples.etcd;
 import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.examples.HostPort;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.TlsOptions;
@@ -85,6 +86,25 @@ final class NodeFlags {
             fallbackValue = "true",
             description = "Refuse to start without --trusted-ca-file.")
     private boolean checksClients;
+
+    @Option(
+            names = "--insecure-clients",
+            arity = "0..1",
+            fallbackValue = "true",
+            description = "Serve clients without a certificate on any address. etcd lacks this flag.")
+    private boolean admitsAnyClient;
+
+    @Option(
+            names = "--secret-file",
+            description = "The secret of the cluster, in place of the certificates for peers. etcd lacks this flag.")
+    private Path secretFile;
+
+    @Option(
+            names = "--insecure",
+            arity = "0..1",
+            fallbackValue = "true",
+            description = "Allow peers without TLS on any address. etcd lacks this flag.")
+    private boolean admitsAnyPeer;
 
     @Option(names = "--peer-cert-file", description = "The certificate for peers, with the URI consenso:member:NAME.")
     private Path peerCertificate;
@@ -189,7 +209,8 @@ final class NodeFlags {
         NettyOptions.Builder network = NettyOptions.builder(
                         name, Map.of(name, peers().get(name).address()))
                 .listen(peerUrl().address())
-                .cluster(token);
+                .cluster(token)
+                .insecure(admitsAnyPeer);
         boolean isSecure = peerUrl().isSecure();
         require(
                 peers().values().stream().allMatch(url -> url.isSecure() == isSecure),
@@ -197,10 +218,35 @@ final class NodeFlags {
         long files = Stream.of(peerCertificate, peerKey, peerAuthorities)
                 .filter(Objects::nonNull)
                 .count();
+        if (secretFile != null) {
+            require(
+                    files == 0,
+                    "--secret-file contradicts --peer-cert-file, --peer-key-file and --peer-trusted-ca-file");
+            return network.secretFile(secretFile).build();
+        }
         require(
                 isSecure ? files == 3 : files == 0 && !checksPeers,
-                "TLS for peers needs https, --peer-cert-file, --peer-key-file and --peer-trusted-ca-file together");
+                "TLS for peers needs https, --peer-cert-file, --peer-key-file and --peer-trusted-ca-file together,"
+                        + " or else --secret-file");
         return (isSecure ? network.tls(TlsOptions.mutual(peerAuthorities, peerCertificate, peerKey)) : network).build();
+    }
+
+    /** Throws if other machines could use the store without a certificate, unless a flag allows that. */
+    void requireProtectedClientUrls() {
+        List<Url> open = clientUrls().stream()
+                .filter(url -> !url.isSecure() || authorities == null)
+                .toList();
+        if (admitsAnyClient) {
+            require(!open.isEmpty(), "--insecure-clients contradicts --trusted-ca-file, unless a client URL has http");
+            return;
+        }
+        for (Url url : open) {
+            require(
+                    HostPort.isLoopback(url.address()),
+                    url + " is not a loopback address, so clients need certificates."
+                            + " Use https with --cert-file, --key-file and --trusted-ca-file."
+                            + " To serve everyone who reaches the port, pass --insecure-clients");
+        }
     }
 
     /** Returns the context for the client URLs with https, or null if there is none. */

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class Variables implements IDefaultValueProvider {
     /** Without these settings, a node would use other data, found another group, or admit more clients. */
     private static final String ESSENTIAL =
-            "--(config-file|wal-dir|discovery.*|force-new-cluster|proxy|.*(tls|crl|allowed|cipher|auth|cert).*)";
+            "--(config-file|wal-dir|discovery.*|force-new-cluster|proxy|.*(tls|crl|allowed|cipher|auth|cert|secret|password).*)";
 
     private final Map<String, String> byFlag = new TreeMap<>();
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
 import io.consenso.examples.LocalCluster;
+import io.consenso.transport.netty.NettyOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -116,6 +117,9 @@ class NodeFlagsTest {
             --remove-members=a                             | leaves no member
             --client-cert-auth                             | need https in --listen-client-urls
             --peer-client-cert-auth=true                   | TLS for peers needs https
+            --secret-file=s --peer-key-file=k              | --secret-file contradicts
+            --listen-client-urls=http://0.0.0.0:1          | pass --insecure-clients
+            --listen-client-urls=http://[::]:1 --insecure  | pass --insecure-clients
             """)
     void refusesFlags(String flags, String message) {
         assertThat(refusal(Map.of(), flags.split(" "))).contains(message).hasLineCount(1);
@@ -124,7 +128,12 @@ class NodeFlagsTest {
 
     @Test
     void refusesVariablesThatMustNotBeIgnored() {
-        for (String name : List.of("ETCD_CONFIG_FILE", "ETCD_DISCOVERY_SRV", "ETCD_CLIENT_CRL_FILE")) {
+        for (String name : List.of(
+                "ETCD_CONFIG_FILE",
+                "ETCD_DISCOVERY_SRV",
+                "ETCD_CLIENT_CRL_FILE",
+                "ETCD_SECRET",
+                "ETCD_ROOT_PASSWORD")) {
             assertThat(refusal(Map.of(name, "x"), "node")).contains("this server lacks " + name);
         }
     }
@@ -138,6 +147,36 @@ class NodeFlagsTest {
 
         assertThatThrownBy(flags::clientTls).hasMessageContaining("need https");
         assertThatThrownBy(flags::network).hasMessageContaining("TLS for peers needs https");
+    }
+
+    @Test
+    void beyondLoopbackClientsNeedCertificatesOrAFlag() {
+        String https = "--listen-client-urls=https://0.0.0.0:1";
+        String both = https + ",http://0.0.0.0:2";
+        String authorities = "--trusted-ca-file=ca.crt";
+
+        flags(https + ",http://localhost:2", authorities).requireProtectedClientUrls();
+        flags(both, authorities, "--insecure-clients").requireProtectedClientUrls();
+        assertThatThrownBy(flags(https)::requireProtectedClientUrls).hasMessageStartingWith("https://0.0.0.0:1 is not");
+        assertThatThrownBy(flags(both, authorities)::requireProtectedClientUrls)
+                .hasMessageStartingWith("http://0.0.0.0:2 is not");
+        assertThatThrownBy(flags(https, authorities, "--insecure-clients")::requireProtectedClientUrls)
+                .hasMessageContaining("contradicts");
+    }
+
+    @Test
+    void theSecretProtectsPeersWithEitherScheme() {
+        for (String scheme : List.of("http", "https")) {
+            NettyOptions network = node(
+                            Map.of("ETCD_SECRET_FILE", "secret"), "--listen-peer-urls=" + scheme + "://0.0.0.0:1")
+                    .<NodeCommand>getCommand()
+                    .flags
+                    .network();
+
+            assertThat(network.usesTls()).isTrue();
+            assertThat(network.insecure()).isFalse();
+        }
+        assertThat(flags("--insecure").network().insecure()).isTrue();
     }
 
     @Test
