@@ -1,3 +1,4 @@
+server.address: 127.0.0.1 # the API has no authentication
 management.endpoints.web.exposure.include: health, metrics
 ---
 spring.config.activate.on-profile: cluster

@@ -74,7 +74,7 @@ public final class ConsensoAutoConfiguration {
     @Bean(GroupBeans.GROUPS)
     Groups consensoGroups(
             ConsensoProperties properties,
-            Environment environment,
+            ConfigurableEnvironment environment,
             GroupBeans beans,
             ObjectProvider<InMemoryCluster> test,
             ObjectProvider<ReplicaCustomizer> replicas,
@@ -88,7 +88,7 @@ public final class ConsensoAutoConfiguration {
                 () -> new CoordinationOptions(
                         PeerId.of("any"), properties.coordination().lease()));
         ReplicaSettings settings = new ReplicaSettings(properties, beans, replicas, partitions);
-        NetworkSettings network = new NetworkSettings(properties.cluster(), environment, transports);
+        NetworkSettings network = new NetworkSettings(properties, environment, transports);
         return switch (beans.mode()) {
             case MEMBER ->
                 new MemberGroups(

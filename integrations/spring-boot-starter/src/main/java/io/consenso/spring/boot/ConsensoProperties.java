@@ -23,13 +23,15 @@ import org.springframework.util.unit.DataSize;
  * @param data Directory of this member, on a disk that survives a restart.
  * @param cluster Name of the cluster. Processes and directories of different clusters refuse each other.
  * @param listen Address to listen on, as host:port. By default, the address at which the others reach this member.
+ * @param secretFile File with the secret of the cluster, from 'consenso secret create'. A remote client may have a client key instead. It turns on TLS, which is required beyond loopback.
+ * @param insecure Whether connections without TLS are allowed beyond loopback, and beside a secret or an SSL bundle. Every program that reaches a member can then read and change all data.
  * @param witnesses Ids of the members that vote but store no commands. Their own calls fail.
  * @param engine Consensus protocol. It cannot change after the first start.
  * @param electionTimeout How long a member waits for a silent leader before it starts an election.
  * @param requestTimeout Deadline of commands and queries.
  * @param sessionTtl How long the group keeps the session of a process that sends no commands.
  * @param shutdownTimeout How long the application waits for its groups when it stops, to release locks and roles and to close, in addition to the leave timeout of the autopilot.
- * @param servesClients Whether remote clients and the consenso command may use the groups. Without TLS, every program that can connect may.
+ * @param servesClients Whether remote clients may use the groups. An administrator with a credential always may.
  * @param affectsReadiness Whether the application refuses traffic while a replica is not ready.
  * @param formWithout Ids of members that have never been started, and for which a new group does not wait.
  * @param retiredGroups Groups in the data directory that the application has given up. Their data stays.
@@ -47,6 +49,8 @@ record ConsensoProperties(
         @Nullable String data,
         @DefaultValue("default") String cluster,
         @Nullable String listen,
+        @Nullable String secretFile,
+        @DefaultValue("false") boolean insecure,
         @DefaultValue @Delimiter(Delimiter.NONE) List<String> witnesses,
         @DefaultValue("raft") Engine engine,
         @DefaultValue("1s") Duration electionTimeout,
@@ -220,7 +224,7 @@ record ConsensoProperties(
     /**
      * TLS. Its auto-configuration reads these from the environment.
      *
-     * @param bundle Name of the SSL bundle that encrypts and authenticates all connections.
+     * @param bundle Name of the SSL bundle that encrypts and authenticates all connections, in place of a secret.
      * @param anonymousClients Whether members accept remote clients that have no certificate.
      */
     record Tls(

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.CommandLinePropertySource;
@@ -64,6 +64,32 @@ final class IgnoredSettings {
         new IgnoredSettings(environment, settings, mode, hasPartitions).check(doubts);
     }
 
+    /**
+     * Throws if a setting that has no effect asks for TLS. Call it for a transport that has none. Even a group that has run
+     * with such a setting refuses it, because its operator believes that the connections are protected.
+     */
+    static void refuseThoseForTls(ConfigurableEnvironment environment) {
+        List<Setting> settings = Setting.allOf(environment);
+        Stream<String> names = settings.stream()
+                .filter(setting -> Resemblance.isAboutTls(setting) && !isInPlaceholder(setting, settings))
+                .filter(setting ->
+                        Words.asSwitch(setting.text()).orElse(!setting.text().isEmpty()))
+                .map(Setting::toString);
+        Stream<String> arguments = environment.getPropertySources().stream()
+                .flatMap(IgnoredSettings::strayArguments)
+                .filter(argument -> Resemblance.isCredential(argument.key()))
+                .map(argument -> "The argument " + argument.name());
+        String problems = Stream.concat(names, arguments)
+                .map(name -> name + " has no effect, so the connections would not be encrypted.")
+                .collect(Collectors.joining("\n"));
+        if (!problems.isEmpty()) {
+            throw new StartFailure(
+                    problems,
+                    "Set " + NetworkSettings.SECRET_FILE + " or " + NetworkSettings.BUNDLE
+                            + ", or remove these settings.");
+        }
+    }
+
     /** Returns the keys of partitions that variables or system properties set. */
     static Set<String> sharedOfPartitions(Environment environment) {
         return Setting.allOf(environment).stream()
@@ -95,7 +121,7 @@ final class IgnoredSettings {
             settings.stream()
                     .filter(setting ->
                             setting.boundKey().filter(OF_PARTITIONS::contains).isPresent())
-                    .filter(setting -> !setting.text().isEmpty() && !isInPlaceholder(setting))
+                    .filter(setting -> !setting.text().isEmpty() && !isInPlaceholder(setting, settings))
                     .forEach(IgnoredSettings::reportWithoutPartitions);
         }
     }
@@ -113,7 +139,7 @@ final class IgnoredSettings {
         String text = setting.text();
         // Many tools unset a variable by leaving it blank.
         if ((text.isEmpty() && resemblance.kind() != Resemblance.Kind.MISSPELT)
-                || isInPlaceholder(setting)
+                || isInPlaceholder(setting, settings)
                 || resemblance.keys().stream().anyMatch(key -> agrees(setting, resemblance.kind(), key))) {
             return;
         }
@@ -152,12 +178,16 @@ final class IgnoredSettings {
         if (kind != Resemblance.Kind.SWITCH || written.isEmpty()) {
             return hasValue(key, setting.text());
         }
-        String value = value(key).filter(text -> !text.isBlank()).orElse(PropertyNames.defaultOf(key));
+        String value = value(key)
+                .filter(text -> !text.isBlank())
+                // A secret turns TLS on too.
+                .or(() -> key.equals(NetworkSettings.BUNDLE) ? value(NetworkSettings.SECRET_FILE) : Optional.empty())
+                .orElse(PropertyNames.defaultOf(key));
         boolean isOn = Words.asSwitch(value).orElse(!value.isEmpty());
         return written.get().equals(isOn != setting.dashedWords().contains("no"));
     }
 
-    private boolean isInPlaceholder(Setting setting) {
+    private static boolean isInPlaceholder(Setting setting, List<Setting> settings) {
         String letters = Setting.letters(setting.written());
         return settings.stream()
                 .flatMap(other -> PLACEHOLDER.matcher(other.text()).results())
@@ -182,20 +212,27 @@ final class IgnoredSettings {
                         Binder.get(environment).bind(key, String.class).orElse(null));
     }
 
-    /** Boot binds only arguments that begin with two hyphens, and the JVM reads -D only before the jar. */
     private void checkArguments(PropertySource<?> source) {
-        if (!(source instanceof CommandLinePropertySource) || isInMemoryByChoice) {
-            return;
+        strayArguments(source)
+                .filter(argument -> !isInMemoryByChoice && !hasValue(argument.key(), argument.value()))
+                .forEach(argument -> faults.add("The argument " + argument.name() + " sets no property. Did you mean --"
+                        + argument.key() + "?"));
+    }
+
+    /** An argument that is meant to set this key, but does not. */
+    private record StrayArgument(String name, String key, String value) {}
+
+    /** Boot binds only arguments that begin with two hyphens, and the JVM reads -D only before the jar. */
+    private static Stream<StrayArgument> strayArguments(PropertySource<?> source) {
+        if (!(source instanceof CommandLinePropertySource)) {
+            return Stream.empty();
         }
-        Matcher argument = NO_OPTION.matcher(Objects.toString(
-                source.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME), ""));
-        while (argument.find()) {
+        String arguments = Objects.toString(
+                source.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME), "");
+        return NO_OPTION.matcher(arguments).results().flatMap(argument -> {
             String letters = Setting.letters(argument.group(2)).substring(PropertyNames.PREFIX.length());
-            Optional<String> key = PropertyNames.similar(letters);
-            if (key.isPresent() && !hasValue(key.get(), argument.group(3))) {
-                faults.add("The argument " + ForeignText.line(argument.group(1)) + " sets no property. Did you mean --"
-                        + key.get() + "?");
-            }
-        }
+            return PropertyNames.similar(letters).stream()
+                    .map(key -> new StrayArgument(ForeignText.line(argument.group(1)), key, argument.group(3)));
+        });
     }
 }

@@ -147,7 +147,7 @@ final class MemberGroups extends Groups {
                                     + network.listen().getPort() + ".",
                             e));
         } catch (IOException e) {
-            throw closing(storage, NetworkSettings.failure(e));
+            throw closing(storage, NetworkSettings.failure(e, network));
         } catch (RuntimeException e) {
             throw closing(storage, e);
         }

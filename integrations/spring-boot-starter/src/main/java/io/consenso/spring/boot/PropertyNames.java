@@ -68,6 +68,10 @@ final class PropertyNames {
 
     /** Returns the key that has these letters after its prefix, or almost. */
     static Optional<String> similar(String letters) {
+        if (letters.equals("secure")) {
+            // The nearest key means the opposite.
+            return Optional.of(NetworkSettings.SECRET_FILE);
+        }
         return all().stream()
                 .filter(key -> Math.abs(lettersOf(key).length() - letters.length()) <= 2)
                 .filter(key -> Words.distance(lettersOf(key), letters)

@@ -74,7 +74,7 @@ final class RemoteGroups extends Groups {
         try {
             transport = NettyTransport.bind(applied);
         } catch (IOException e) {
-            throw NetworkSettings.failure(e);
+            throw NetworkSettings.failure(e, applied);
         }
         LOG.info("Consenso runs as a remote client of {}, {}", addresses, NetworkSettings.security(applied));
     }
@@ -108,7 +108,7 @@ final class RemoteGroups extends Groups {
         return listing.thenCompose(this::missingFrom)
                 .exceptionally(failure -> Optional.of(
                         "No member at " + addresses + " answers this client. Members need consenso.serves-clients=true,"
-                                + " and the same consenso.cluster and TLS. Cause: "
+                                + " and the same consenso.cluster and secret or authority. Cause: "
                                 + Objects.requireNonNullElse(failure.getCause(), failure)
                                         .getMessage()));
     }

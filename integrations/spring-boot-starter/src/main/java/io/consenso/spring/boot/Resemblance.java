@@ -45,6 +45,9 @@ record Resemblance(Kind kind, List<String> keys) {
     private static final Pattern WORD_FOR_MEMBERS =
             Pattern.compile("members?|peers?|address(es)?|nodes|hosts|servers|seeds|datadir|nodeid");
 
+    private static final Pattern WORDS_FOR_TLS =
+            Pattern.compile("(m?tls|ssl|keystore|truststore).*|(cluster)?secret(file|path)?|clientkey(file|path)?");
+
     /** Any other word makes a name that the application may have, such as {@code CONSENSO_CLIENT_ID}. */
     private static final Set<String> FILLERS =
             Set.of(PREFIX, "no", "enabled", "dir", "directory", "path", "name", "node", "replica", "autopilot", "raft");
@@ -73,6 +76,20 @@ record Resemblance(Kind kind, List<String> keys) {
                         || isOfTool(setting)
                 ? Optional.empty()
                 : Optional.of(underPrefix(setting));
+    }
+
+    /** Returns whether the name of a setting that Boot does not bind says that it is about the TLS of Consenso. */
+    static boolean isAboutTls(Setting setting) {
+        if (setting.boundKey().isPresent() || (setting.isVariable() && isOfService(setting))) {
+            return false;
+        }
+        return (setting.isUnderPrefix()
+                        && WORDS_FOR_TLS.matcher(setting.lettersFrom(1)).matches())
+                || of(setting).stream().flatMap(found -> found.keys().stream()).anyMatch(Resemblance::isCredential);
+    }
+
+    static boolean isCredential(String key) {
+        return key.equals(NetworkSettings.SECRET_FILE) || key.equals(NetworkSettings.BUNDLE);
     }
 
     private static boolean isOfService(Setting variable) {

@@ -24,6 +24,9 @@
  * is new at each start. Remote clients, {@code @InMemoryConsenso} and {@code local: true} only log a warning, but the
  * local replica always refuses a misspelt name. The rules below say what a new group refuses.
  *
+ * <p>A member or remote client without TLS always refuses an ignored setting that asks for TLS, such as {@code
+ * CONSENSO_SSL_ENABLED=true}, {@code CONSENSO_SECRET} or {@code CONSENSO_TLS}.
+ *
  * <p>The local replica refuses to start on a cloud platform that Boot detects, such as Kubernetes, and with the profile
  * {@code prod} or {@code production}. It also refuses if a setting seems to describe members, such as {@code
  * app.consenso.members} or {@code CONSENSO_PEERS}. The property {@code consenso.local} overrides these rules.

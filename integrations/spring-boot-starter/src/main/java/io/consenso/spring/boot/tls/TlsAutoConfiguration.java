@@ -33,7 +33,7 @@ public final class TlsAutoConfiguration {
                 options.tlsKeys(new BundleKeys(having(name, bundles.getIfAvailable()), name, anonymous));
             } else if (anonymous) {
                 throw new InvalidConfigurationPropertyValueException(
-                        ANONYMOUS_CLIENTS, true, "It needs TLS. Set " + BUNDLE + " too.");
+                        ANONYMOUS_CLIENTS, true, "It needs an SSL bundle. Set " + BUNDLE + " too, and no secret.");
             }
         };
     }
