@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lanes on which all groups of a node read rows ahead of their commands. They exist only while a group has {@linkplain
- * Queue#join joined}. The groups take turns. A task runs code of the application and may hang, so no group gets all lanes.
- * Thread-safe.
+ * Queue#join joined}. The groups take turns. No task runs code of the application. Still, no group gets all lanes,
+ * because its disk may be slower than that of the others. Thread-safe.
  */
 public final class PrefetchLanes {
     private static final int LANES_MAX = 64;

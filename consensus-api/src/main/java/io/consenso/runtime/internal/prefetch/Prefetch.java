@@ -24,11 +24,9 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
-import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,11 +54,10 @@ public final class Prefetch implements StatePart {
     private final Host host;
     private final StateAccess apply;
     private final PrefetchLanes.Queue lanes;
+    private final HintLane hints;
     private final ReadWaits waits;
     private final AppendWatch appends;
     private final List<UpcomingTimers> timers;
-    private final Surroundings surroundings = Surroundings.capture();
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /**
      * Null unless {@code admissionCodec()} returns a codec. The codec of the inner state machine would not do, because a wrapper
@@ -82,6 +79,7 @@ public final class Prefetch implements StatePart {
         name = loop.context().name();
         host = loop.context().node().host();
         lanes = loop.context().node().prefetchLanes().newQueue();
+        hints = new HintLane(name, host);
         waits = new ReadWaits(host.nanoTime());
         appends = new AppendWatch(loop, apply.lane(), this::fill);
         timers = Stream.of(Timer.Kind.values())
@@ -96,20 +94,14 @@ public final class Prefetch implements StatePart {
     }
 
     private PrefetchWindow newWindow() {
-        return new PrefetchWindow(lanes, this::runOnPrefetchLane);
+        return new PrefetchWindow(lanes, hints, this::runRead);
     }
 
-    private void runOnPrefetchLane(Runnable task) {
+    private void runRead(Runnable read) {
         try {
-            surroundings.run(task::run);
+            read.run();
         } catch (Throwable t) {
-            if (hasWarned.compareAndSet(false, true)) {
-                LOG.warn(
-                        "{}: the state machine's prefetch() threw. That changes no outcome, but commands may wait for the"
-                                + " disk. Further failures are not logged",
-                        name,
-                        t);
-            }
+            LOG.debug("{}: a read ahead has failed, so its command reads the row itself", name, t);
         }
     }
 
@@ -123,8 +115,12 @@ public final class Prefetch implements StatePart {
         return waits.applyShare(host.nanoTime());
     }
 
-    /** Returns what an operator should know if these waits limit the group. Any thread. */
+    /** Returns what an operator should know if a hint hangs, or if these waits limit the group. Any thread. */
     public Optional<String> advice() {
+        return hints.advice().or(this::adviceOnWaits);
+    }
+
+    private Optional<String> adviceOnWaits() {
         return waitShare() < LIMITING_SHARE
                 ? Optional.empty()
                 : Optional.of("commands wait for reads from the disk most of the time: check that"
@@ -223,16 +219,21 @@ public final class Prefetch implements StatePart {
                 : waits.isWorthPrefetching(isOn, host.nanoTime());
     }
 
-    /** Checks every second whether to stop. Otherwise a group that gets no more commands would keep the lanes alive. */
+    /**
+     * Checks every second whether a hint hangs, and whether to stop. Otherwise a group that gets no more commands would keep the
+     * lanes alive.
+     */
     private void checkLater() {
         if (!isCheckDue) {
             isCheckDue = true;
             apply.lane().after(CHECK_NANOS, () -> {
                 isCheckDue = false;
-                if (isOn && isWorthIt()) {
-                    checkLater();
-                } else {
+                if (isOn && !isWorthIt()) {
                     turnOff();
+                }
+                boolean mayHang = hints.checkForHang();
+                if (isOn || mayHang) {
+                    checkLater();
                 }
             });
         }
@@ -246,6 +247,7 @@ public final class Prefetch implements StatePart {
             if (commands != null) {
                 commands.clear();
             }
+            hints.stop();
             lanes.leave();
         }
     }

@@ -15,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,9 +77,9 @@ final class UpcomingCommands {
         }
     }
 
-    private void prefetch(RowPrefetch state, Bytes command, Executor reads) {
+    private void prefetch(RowPrefetch state, Bytes command, RowPrefetch.Tasks tasks) {
         try {
-            state.command(codec.decode(command), reads);
+            state.command(codec.decode(command), tasks);
         } catch (Throwable _) {
             // The codec or idempotencyKey has thrown. That counts only when the command is applied.
         }

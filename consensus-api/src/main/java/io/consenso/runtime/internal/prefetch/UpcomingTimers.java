@@ -5,7 +5,6 @@ package io.consenso.runtime.internal.prefetch;
 import io.consenso.internal.disk.RowPrefetch;
 import io.consenso.runtime.internal.timer.Timer;
 import io.consenso.runtime.internal.timer.Timers;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Prefetches for the timers of one kind that are due, or will be in a moment. Apply lane only. */
@@ -36,14 +35,14 @@ final class UpcomingTimers {
         window.dropBefore(first.due(), first.number());
         Timer next = last == null || window.isEmpty() ? first : timers.nextInMemory(last);
         while (next != null && timers.isDueWithin(next, logMillis, HORIZON_MILLIS) && window.hasRoom(readsMax)) {
-            Executor reads =
+            RowPrefetch.Tasks tasks =
                     window.add(next.due(), next.number(), next.command().length());
-            state.timer(next.name(), next.command(), reads);
+            state.timer(next.name(), next.command(), tasks);
             last = next;
             next = timers.nextInMemory(last);
             if (next == null) {
                 // Any further timers are on disk. The apply lane reads their rows when this one has fired.
-                state.timersFrom(last.rowKey(), reads);
+                state.timersFrom(last.rowKey(), tasks);
             }
         }
     }

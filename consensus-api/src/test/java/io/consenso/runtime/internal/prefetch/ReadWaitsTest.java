@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.consenso.Bytes;
 import io.consenso.internal.disk.RowPrefetch;
-import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class ReadWaitsTest {
@@ -22,13 +21,13 @@ class ReadWaitsTest {
         private long prefetchNanos;
 
         @Override
-        public void command(Object command, Executor reads) {}
+        public void command(Object command, Tasks tasks) {}
 
         @Override
-        public void timer(String name, Bytes command, Executor reads) {}
+        public void timer(String name, Bytes command, Tasks tasks) {}
 
         @Override
-        public void timersFrom(byte[] key, Executor reads) {}
+        public void timersFrom(byte[] key, Tasks tasks) {}
 
         @Override
         public int readsMax() {

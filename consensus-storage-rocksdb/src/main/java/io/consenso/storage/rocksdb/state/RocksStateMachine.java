@@ -130,10 +130,10 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
      * none. Override it if the state can outgrow its memory. It is only a hint, and changes no outcome even if it is wrong,
      * slow or throws. The first exception is logged.
      *
-     * <p>It is called only while reads are slow, for submitted commands and for the commands of due timers. It runs on any
-     * thread, in parallel with commands and with itself, so it must not change the state machine. It should not block, because
-     * the groups of a node share those threads. The command may never be applied, and {@code close()} of the replica does not
-     * wait for this method.
+     * <p>It is called only while reads are slow, for submitted commands and for the commands of due timers. It runs on
+     * another thread, in parallel with commands, so it must not change the state machine. It should not block, because the
+     * group's other hints wait for it. A call that takes more than 5 s is reported. The command may never be applied, and
+     * {@code close()} of the replica does not wait for this method.
      */
     protected void prefetch(C command, TablePrefetcher rows) {}
 

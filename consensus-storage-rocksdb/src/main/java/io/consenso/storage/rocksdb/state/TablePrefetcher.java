@@ -13,7 +13,6 @@ import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,23 +27,26 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A function {@code then} lets one read follow another. It runs on any thread, and only for a row that exists. Its
+ * <p>A function {@code then} lets one read follow another. It runs on the thread for hints, only for a row that exists. Its
  * value may be older than the one that the command will see, so use it only to name further rows. It may be skipped for
  * a row above 256 KiB.
  *
  * <p>Reads are dropped once their command has been applied, and after about 4,000 for one command.
  */
 public final class TablePrefetcher {
+    /** Thousands of functions may wait for their turn. So a larger value does not wait with them, but stays in the cache. */
+    private static final int WAITING_VALUE_BYTES_MAX = 8 << 10;
+
     private final StateDatabase database;
     private final CacheWarmer cache;
     private final int version;
-    private final Executor reads;
+    private final RowPrefetch.Tasks tasks;
 
-    private TablePrefetcher(OpenTables state, Executor reads) {
+    private TablePrefetcher(OpenTables state, RowPrefetch.Tasks tasks) {
         database = state.database();
         cache = database.warmer();
         version = state.version();
-        this.reads = reads;
+        this.tasks = tasks;
     }
 
     /** Reads the row of a key. */
@@ -84,11 +86,11 @@ public final class TablePrefetcher {
     }
 
     private void row(String family, byte[] key) {
-        reads.execute(() -> cache.get(family, key));
+        tasks.read(() -> cache.get(family, key));
     }
 
     private <V> void row(Table<?, V> table, byte[] key, @Nullable Consumer<? super V> then) {
-        reads.execute(() -> pass(table, key, cache.get(table.name(), key), then));
+        tasks.read(() -> pass(table, key, cache.get(table.name(), key), then));
     }
 
     private <I, V> void first(TableIndex<I, ?, V> index, I key, @Nullable Consumer<? super V> then) {
@@ -99,7 +101,7 @@ public final class TablePrefetcher {
         }
         // A command finds a unique entry through the Bloom filters of RocksDB, which a scan would not load.
         database.requireNamed(index.table().name());
-        reads.execute(() -> {
+        tasks.read(() -> {
             byte[] rowKey = cache.get(index.family(), range.keys().lower);
             if (rowKey != null) {
                 row(index.table(), rowKey, then);
@@ -109,7 +111,7 @@ public final class TablePrefetcher {
 
     private <V> void rows(Range<?, V> range, int rowsMax, @Nullable Consumer<? super V> then) {
         database.requireNamed(range.table().name());
-        reads.execute(() -> {
+        tasks.read(() -> {
             for (Map.Entry<byte[], byte[]> found : Scan.prefetch(cache, range.family(), range.keys(), rowsMax)) {
                 if (range.index() == null) {
                     pass(range.table(), found.getKey(), found.getValue(), then);
@@ -122,7 +124,14 @@ public final class TablePrefetcher {
 
     private <K, V> void pass(
             Table<K, V> table, byte[] key, byte @Nullable [] stored, @Nullable Consumer<? super V> then) {
-        if (stored == null || then == null) {
+        if (stored != null && then != null) {
+            byte[] small = stored.length <= WAITING_VALUE_BYTES_MAX ? stored : null;
+            tasks.hint(() -> accept(table, key, small == null ? cache.get(table.name(), key) : small, then));
+        }
+    }
+
+    private <K, V> void accept(Table<K, V> table, byte[] key, byte @Nullable [] stored, Consumer<? super V> then) {
+        if (stored == null) {
             return;
         }
         V value;
@@ -139,20 +148,20 @@ public final class TablePrefetcher {
     record OfMachine<C>(RocksStateMachine<C, ?, ?, ?> machine, OpenTables state) implements RowPrefetch {
         @Override
         @SuppressWarnings("unchecked") // the codec of a wrapper may give another type, and the calls then throw
-        public void command(Object decoded, Executor reads) {
+        public void command(Object decoded, RowPrefetch.Tasks tasks) {
             C command = (C) decoded;
-            var rows = new TablePrefetcher(state, reads);
+            var rows = new TablePrefetcher(state, tasks);
             // The key comes first, so that two threads never use the decoded command at once.
             machine.idempotencyKey(command, state.version())
                     .ifPresent(key -> rows.row(IdempotencyKeys.OUTCOMES, key.getBytes(StandardCharsets.UTF_8)));
-            reads.execute(() -> machine.prefetch(command, rows));
+            tasks.hint(() -> machine.prefetch(command, rows));
         }
 
         @Override
-        public void timer(String name, Bytes command, Executor reads) {
-            var rows = new TablePrefetcher(state, reads);
+        public void timer(String name, Bytes command, RowPrefetch.Tasks tasks) {
+            var rows = new TablePrefetcher(state, tasks);
             rows.timer(name);
-            reads.execute(() -> {
+            tasks.hint(() -> {
                 C decoded;
                 try {
                     decoded = machine.schema().commands().decode(command);
@@ -165,9 +174,9 @@ public final class TablePrefetcher {
         }
 
         @Override
-        public void timersFrom(byte[] key, Executor reads) {
+        public void timersFrom(byte[] key, RowPrefetch.Tasks tasks) {
             CacheWarmer cache = state.database().warmer();
-            reads.execute(() -> cache.scan(ColumnFamilies.TIMERS, KeyRange.ALL.from(key), Integer.MAX_VALUE));
+            tasks.read(() -> cache.scan(ColumnFamilies.TIMERS, KeyRange.ALL.from(key), Integer.MAX_VALUE));
         }
 
         @Override

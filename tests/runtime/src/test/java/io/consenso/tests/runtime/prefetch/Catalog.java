@@ -98,6 +98,7 @@ final class Catalog extends RocksStateMachine<String, Bytes, String, Bytes> {
         switch (words[0]) {
             case "add" ->
                 tables.put(ARTICLES, id, (id ^ 512) + " " + context.random().nextLong() + "x".repeat(4_096));
+            case "large" -> tables.put(ARTICLES, id, "x".repeat(100_000));
             case "remind" ->
                 context.schedule(code(id), context.timeMillis() / 60_000 * 60_000 + 120_000, "follow " + id);
             case "soon" -> context.schedule(code(id), context.timeMillis() + 300, "follow " + id);

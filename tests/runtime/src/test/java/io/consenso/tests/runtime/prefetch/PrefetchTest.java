@@ -33,6 +33,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -209,29 +210,123 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         assertThat(distances.subList(500, 1_000)).allMatch(distance -> distance <= 8);
     }
 
-    @Test
-    void hangingHintsOfOneGroupLeaveLanesToTheOthers() {
+    /** Starts a node with further groups, and sends each of those commands whose hints get to {@code hang}. */
+    private List<SimulatedCluster<StateMachine>> startHangingGroups(int count, Consumer<TablePrefetcher> hang) {
         prepare(1, 1);
         PeerId only = cluster.peers().getFirst();
-        SimulatedCluster<StateMachine> hanging = cluster.furtherGroup("hanging", engine(), this::machine);
-        var healthyHints = new AtomicInteger();
-        hints.put(only, (command, _) -> {
-            if (command.startsWith("add")) {
-                node(only).takes(Duration.ofMinutes(1));
-            } else {
-                healthyHints.incrementAndGet();
-            }
-        });
+        List<SimulatedCluster<StateMachine>> groups = IntStream.range(0, count)
+                .mapToObj(number -> cluster.furtherGroup("group-" + number, engine(), this::machine))
+                .toList();
+        hints.put(only, (_, _) -> {});
         cluster.start();
-        hanging.awaitLeader(SOON);
-        IntStream.range(0, 500)
-                .mapToObj(id -> hanging.propose(only, Bytes.ofUtf8("add " + id)))
-                .toList()
-                .forEach(reply -> cluster.await(reply, SOON));
+        for (SimulatedCluster<StateMachine> group : groups) {
+            group.awaitLeader(SOON);
+            cluster.await(group.propose(only, Bytes.ofUtf8("add 0")), SOON);
+            cluster.await(group.checkpoint(only), SOON);
+        }
+        hints.put(only, (_, rows) -> hang.accept(rows));
+        List<CompletableFuture<Bytes>> replies = groups.stream()
+                .flatMap(group -> IntStream.range(0, 100).mapToObj(_ -> group.propose(only, Bytes.ofUtf8("get 0"))))
+                .toList();
+        run(1_000);
+        assertThat(replies).allMatch(reply -> reply.isDone() && !reply.isCompletedExceptionally());
+        hints.remove(only);
+        return groups;
+    }
+
+    private void hangForAMinute() {
+        node(cluster.peers().getFirst()).takes(Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHangingHintTakesOneThreadAndLeavesTheOtherGroupsAlone(boolean hangsAfterARead) {
+        var hanging = new AtomicInteger();
+        Runnable hang = () -> {
+            hanging.incrementAndGet();
+            hangForAMinute();
+        };
+        startHangingGroups(3, hangsAfterARead ? rows -> rows.get(ARTICLES, 0L, _ -> hang.run()) : _ -> hang.run());
+        PeerId only = cluster.peers().getFirst();
+        sendAll(ARTICLE_COUNT, _ -> "add 0");
+        checkpoint(only);
+        var rowsRead = new AtomicInteger();
+        hints.put(only, (_, rows) -> rows.get(ARTICLES, 0L, _ -> rowsRead.incrementAndGet()));
+
+        sendAll(8, _ -> "get 0");
+
+        assertThat(rowsRead).hasValueGreaterThan(100);
+        assertThat(hanging).hasValue(3);
+        isSlow = false;
+        run(61_000);
+        assertThat(openLanes.get(only)).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHangingHintIsReportedUntilItReturns(boolean staysSlow) {
+        SimulatedCluster<StateMachine> hanging =
+                startHangingGroups(1, _ -> hangForAMinute()).getFirst();
+        try (var warnings = new Warnings()) {
+            PeerId only = cluster.peers().getFirst();
+            Replica replica = hanging.replica(only).orElseThrow();
+            isSlow = staysSlow;
+            assertThat(replica.advice()).isEmpty();
+
+            run(30_000);
+
+            assertThat(warnings.take()).singleElement().asString().contains("group-0/", "prefetch()", "not returned");
+            assertThat(replica.advice()).get().asString().contains("prefetch()", "not returned");
+            assertThat(replica(only).advice()).isEmpty();
+
+            run(31_000);
+
+            assertThat(replica.advice()).isEmpty();
+        }
+    }
+
+    @Test
+    void aReplicaClosesWhileItsHintHangs() {
+        SimulatedCluster<StateMachine> hanging =
+                startHangingGroups(1, _ -> hangForAMinute()).getFirst();
+        PeerId only = cluster.peers().getFirst();
+
+        CompletableFuture<Boolean> closed = hanging.call(only, replica -> {
+            replica.close();
+            return CompletableFuture.completedFuture(true);
+        });
+
+        assertThat(cluster.await(closed, Duration.ofSeconds(10))).isTrue();
+        run(61_000);
+        assertThat(openLanes.get(only)).hasValue(0);
+    }
+
+    @Test
+    void aHintStartsNoLaneOnItsOwnStackWhichMayOverflow() {
+        PeerId only = start(1, 1);
+        List<Integer> startedLanes = new ArrayList<>();
+        hints.put(only, (_, rows) -> {
+            int before = openLanes.get(only).get();
+            LongStream.range(0, 100).forEach(id -> rows.get(ARTICLES, id));
+            startedLanes.add(openLanes.get(only).get() - before);
+        });
 
         sendAll(8, id -> "nothing " + id);
 
-        assertThat(healthyHints).hasValueGreaterThan(100);
+        assertThat(startedLanes).isNotEmpty().containsOnly(0);
+    }
+
+    @Test
+    void aFunctionAlsoGetsALargeRow() {
+        PeerId only = start(1, 1);
+        sendAll(ARTICLE_COUNT, _ -> "large 0");
+        checkpoint(only);
+        List<String> found = new ArrayList<>();
+        hints.put(only, (_, rows) -> rows.get(ARTICLES, 0L, found::add));
+
+        sendAll(8, _ -> "get 0");
+
+        assertThat(found).isNotEmpty().allMatch(article -> article.length() == 100_000);
     }
 
     @Test
@@ -345,7 +440,7 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         List<String> verbs = List.of("add", "get", "follow", "code", "shelf", "remind", "lease", "cancel", "keyless");
 
         try (var warnings = new Warnings()) {
-            for (int round = 0; round < 10; round++) {
+            for (int round = 0; round < 15; round++) {
                 for (int count = 0; count < 30; count++) {
                     String key = random.nextBoolean() ? "" : " key" + random.nextInt(200);
                     String verb = verbs.get(random.nextInt(verbs.size()));
@@ -387,30 +482,6 @@ class PrefetchTest extends ClusterTest<StateMachine> {
         run(500);
 
         assertThat(reads).hasValueBetween(1_000, 4_096);
-    }
-
-    @Test
-    void hangingHintsOfManyGroupsTakeOnlyTheLanesOfTheNodeAndDelayNothing() {
-        prepare(1, 1);
-        PeerId only = cluster.peers().getFirst();
-        List<SimulatedCluster<StateMachine>> groups = IntStream.range(0, 5)
-                .mapToObj(number -> cluster.furtherGroup("group-" + number, engine(), this::machine))
-                .toList();
-        hints.put(only, (_, _) -> node(only).takes(Duration.ofMinutes(1)));
-        cluster.start();
-        groups.forEach(group -> group.awaitLeader(SOON));
-
-        List<CompletableFuture<Bytes>> replies = groups.stream()
-                .flatMap(group ->
-                        IntStream.range(0, 100).mapToObj(id -> group.propose(only, Bytes.ofUtf8("add " + id))))
-                .toList();
-        run(1_000);
-
-        assertThat(replies).allMatch(reply -> reply.isDone() && !reply.isCompletedExceptionally());
-        assertThat(openLanes.get(only)).hasValue(64);
-        isSlow = false;
-        run(61_000);
-        assertThat(openLanes.get(only)).hasValue(0);
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.consenso.testkit.simulation.ForwardingHost;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-/** A host on which reads count as slow while a condition holds. It counts its open prefetch lanes. */
+/** A host on which reads count as slow while a condition holds. It counts its open lanes for hints and reads. */
 class SlowHost extends ForwardingHost implements SlowDiskHost {
     private final BooleanSupplier isSlow;
     private final AtomicInteger open;
@@ -27,7 +27,7 @@ class SlowHost extends ForwardingHost implements SlowDiskHost {
     @Override
     public Lane lane(String name) {
         Lane lane = super.lane(name);
-        if (!name.startsWith("prefetch-")) {
+        if (!name.startsWith("prefetch-") && !name.endsWith("-hints")) {
             return lane;
         }
         open.incrementAndGet();
