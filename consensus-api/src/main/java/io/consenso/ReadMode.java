@@ -86,7 +86,7 @@ public final class ReadMode {
 
     /**
      * Returns this mode with a deadline of its own, in place of the {@code requestTimeout} of the replica or the client. When
-     * it passes, the query fails, and the next read of a {@code TableView} on its thread throws.
+     * it passes, the query fails, and the next read of a {@code TableView} throws.
      *
      * <p>As at the {@code requestTimeout}, a query that no leader has confirmed yet fails with {@link
      * ConsensusException.NotLeader}, also in a healthy group. Later it fails with {@link ConsensusException.Overloaded}.

@@ -71,6 +71,9 @@ public final class NodeOptions {
          * Sets how many bytes the queues of all groups and connections may use together; see {@link MemoryBudget}. Past
          * it, work waits or callers get {@code Overloaded}. State machines are not included. At least 64 KiB. Default: a
          * third of the maximum heap. Only the default grows for partitions, and for replicas that set {@code pendingMax}.
+         *
+         * <p>In addition, one query on tables may read a quarter of this number, and all running queries together half of
+         * it. These limits are at least 4 MiB and 8 MiB.
          */
         public Builder memoryBytesMax(long bytes) {
             memoryBytesMax = bytes;

@@ -7,38 +7,71 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The query that runs on the calling thread. Queries share their views, so a view cannot know it. */
+/** The deadline of a query, and the bytes that it has read. Thread-safe, because a query may pass its view to other threads. */
 public final class RunningQuery {
     private static final ScopedValue<RunningQuery> CURRENT = ScopedValue.newInstance();
 
-    private final @Nullable Future<?> answer;
-    private final HeapGuard heap = new HeapGuard();
+    /** A query takes its bytes from the budget in steps of this size. So most queries never use it, and cannot be refused. */
+    private static final long STEP_BYTES = 64 << 10;
 
-    private RunningQuery(@Nullable Future<?> answer) {
+    private final @Nullable Future<?> answer;
+    private final QueryBudget budget;
+    private volatile boolean hasEnded;
+
+    // Guarded by this.
+    private long readBytes;
+    private long takenBytes;
+
+    private RunningQuery(@Nullable Future<?> answer, QueryBudget budget) {
         this.answer = answer;
+        this.budget = budget;
     }
 
     /** Runs a query that is useless as soon as this future is done. Without a future, it has no deadline. */
-    public static <T> T run(@Nullable Future<?> answer, Supplier<T> query) {
-        return ScopedValue.where(CURRENT, new RunningQuery(answer)).call(query::get);
-    }
-
-    /** Notes that the query of this thread, if there is one, has read this many bytes into the heap. */
-    public static void noteRead(long bytes) {
-        if (CURRENT.isBound()) {
-            CURRENT.get().heap.noteRead(bytes);
+    public static <T> T run(@Nullable Future<?> answer, QueryBudget budget, Supplier<T> query) {
+        var running = new RunningQuery(answer, budget);
+        try {
+            return ScopedValue.where(CURRENT, running).call(query::get);
+        } finally {
+            running.end();
         }
     }
 
-    /** Throws if the query of this thread has passed its deadline, is cancelled, or has filled the heap. Reads no clock. */
-    public static void requireMayContinue() {
-        if (!CURRENT.isBound()) {
-            return;
+    private synchronized void end() {
+        hasEnded = true;
+        if (takenBytes > 0) {
+            budget.release(takenBytes);
         }
-        RunningQuery query = CURRENT.get();
-        if (query.answer != null && query.answer.isDone()) {
+    }
+
+    /** Returns the query that the calling thread runs, or null if there is none. */
+    public static @Nullable RunningQuery current() {
+        return CURRENT.isBound() ? CURRENT.get() : null;
+    }
+
+    /**
+     * Counts a row that the application gets. Throws if the earlier rows have used up the limit, so a single row of any size
+     * can be read.
+     */
+    public synchronized void count(long rowBytes) {
+        if (takenBytes > 0) {
+            budget.requireRoom(readBytes);
+        }
+        readBytes += rowBytes;
+        if (readBytes - takenBytes >= STEP_BYTES && !hasEnded) {
+            budget.take(readBytes - takenBytes);
+            takenBytes = readBytes;
+        }
+    }
+
+    public boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Throws if the query has passed its deadline, or is cancelled. Reads no clock. */
+    public void requireInTime() {
+        if (answer != null && answer.isDone()) {
             throw new ConsensusException.Overloaded("the query has passed its deadline, or is cancelled");
         }
-        query.heap.requireRoom();
     }
 }

@@ -89,8 +89,10 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
                 var rows = view.scan(range.descending()).map(Entry::getValue).limit(Math.min(limit, 1000));
                 yield new Answer(balance(view, account), rows.toList());
             }
-            case Total() ->
-                new Answer(view.scan(ACCOUNTS.all()).map(Entry::getValue).reduce(0L, Math::addExact), List.of());
+            case Total() -> {
+                var balances = view.streaming().scan(ACCOUNTS.all()).map(Entry::getValue);
+                yield new Answer(balances.reduce(0L, Math::addExact), List.of());
+            }
         };
     }
 

@@ -142,7 +142,8 @@ public final class DiskStateBenchmark implements Callable<Integer> {
         CompletableFuture<Long> scan = sole.replica.read(TableView.class, view -> {
             long rows = 0;
             while (System.nanoTime() - began < SCAN_NANOS) {
-                rows += view.scan(Rows.ROWS.all())
+                rows += view.streaming()
+                        .scan(Rows.ROWS.all())
                         .takeWhile(_ -> System.nanoTime() - began < SCAN_NANOS)
                         .count();
             }

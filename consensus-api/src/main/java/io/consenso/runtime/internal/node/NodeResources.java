@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.PeerId;
 import io.consenso.internal.calls.SlowLog;
+import io.consenso.internal.query.QueryBudget;
 import io.consenso.internal.version.VersionCeiling;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
@@ -26,6 +27,7 @@ public final class NodeResources {
     private final ClientMemory clientMemory;
     private final OptionMemory optionMemory;
     private final FeedBudget feeds;
+    private final QueryBudget queries;
     private final SharedArchives archives;
     private final SharedPace fileChecks;
     private final SharedPace timedSnapshots;
@@ -57,6 +59,7 @@ public final class NodeResources {
         timedSnapshots = new SharedPace(host);
         prefetchLanes = new PrefetchLanes(host);
         feeds = FeedBudget.of(budget.bytesMax());
+        queries = new QueryBudget(budget.bytesMax());
         snapshotBandwidth = snapshotBytesPerSecond.isPresent()
                 ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))
                 : Optional.empty();
@@ -110,6 +113,10 @@ public final class NodeResources {
 
     public FeedBudget feeds() {
         return feeds;
+    }
+
+    public QueryBudget queries() {
+        return queries;
     }
 
     public SlowLog slowCommands() {

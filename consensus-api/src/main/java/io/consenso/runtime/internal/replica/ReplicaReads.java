@@ -92,7 +92,14 @@ final class ReplicaReads {
             if (remote != null && remote.waitNanos() > 0) {
                 deadline = now + Math.min(deadline - now, remote.waitNanos());
             }
-            Read read = new Read(query, mode.trustsLease(), remote, future, origin, deadline);
+            Read read = new Read(
+                    query,
+                    mode.trustsLease(),
+                    remote,
+                    future,
+                    origin,
+                    deadline,
+                    context.node().queries());
             read.readWith(function);
             read.runAtBarrier(atBarrier);
             read.began(now, mode);

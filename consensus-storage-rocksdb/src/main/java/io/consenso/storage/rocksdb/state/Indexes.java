@@ -41,6 +41,9 @@ final class Indexes {
 
         /** Receives a range of an index in which a scan has just passed many stale entries, and found no other. */
         void passed(TableIndex<?, ?, ?> index, KeyRange entries);
+
+        /** Receives each row of a table before the application gets it. Throws if that may read no further row. */
+        default void count(byte[] key, byte[] value) {}
     }
 
     /** A write to an index, or to a note of {@link StaleEntries}. */
@@ -199,15 +202,19 @@ final class Indexes {
             plan.requireRowType(table, version);
             return stored.rows(range.family(), range.keys())
                     .filter(row -> filter.test(row.getKey()))
-                    .map(row -> table.decode(version, row.getKey(), row.getValue()));
+                    .map(row -> {
+                        stored.count(row.getKey(), row.getValue());
+                        return table.decode(version, row.getKey(), row.getValue());
+                    });
         }
         return IndexScan.of(stored, requireReadable(index), range.keys())
                 .filter(found -> filter.test(found.key()))
-                .map(found -> rowOf(table, found));
+                .map(found -> rowOf(stored, table, found));
     }
 
     @SuppressWarnings("unchecked") // from its first version on, this table has decoded the row
-    private <K, V> Map.Entry<K, V> rowOf(Table<K, V> table, IndexScan.Found<K, ?> found) {
+    private <K, V> Map.Entry<K, V> rowOf(Rows stored, Table<K, V> table, IndexScan.Found<K, ?> found) {
+        stored.count(found.key(), found.value());
         return version >= table.firstVersion()
                 ? (Map.Entry<K, V>) found.row()
                 : table.decode(version, found.key(), found.value());
@@ -220,7 +227,7 @@ final class Indexes {
             return scan(stored, range).findFirst().map(Map.Entry::getValue);
         }
         return IndexScan.get(stored, requireReadable(index), range.keys().lower)
-                .map(found -> rowOf(index.table(), found).getValue());
+                .map(found -> rowOf(stored, index.table(), found).getValue());
     }
 
     /** Returns a declared index in the form that this version stores. */

@@ -27,11 +27,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
-/** A snapshot of RocksDB. {@link #release} waits for the running reads, so it never frees what a native call uses. */
+/**
+ * A snapshot of RocksDB. {@link #release} waits for the running reads, so it never frees what a native call uses.
+ *
+ * <p>Queries share a snapshot, but each gets a copy of this object that knows the query. So its limits also hold if it reads on
+ * other threads.
+ */
 final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, InspectableView {
     private static final NavigableMap<byte[], byte[]> NO_WRITES = Collections.emptyNavigableMap();
 
-    private final NativeCalls calls = new NativeCalls();
+    private final NativeCalls calls;
     private final StateDatabase database;
     private final Indexes indexes;
     private final long index;
@@ -41,6 +46,11 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
     private final ReadOptions snapshot;
     private final long putsBefore;
     private final boolean mayHaveStaleEntries;
+
+    /** Null in the shared view, which the library also reads for its own purposes. */
+    private final @Nullable RunningQuery owner;
+
+    private final boolean isStreaming;
 
     SnapshotView(
             StateDatabase database,
@@ -57,7 +67,48 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
         this.answers = answers;
         putsBefore = indexes.stale().puts();
         mayHaveStaleEntries = indexes.stale().mayExist();
+        calls = new NativeCalls();
+        owner = null;
+        isStreaming = false;
         snapshot = database.takeSnapshot();
+    }
+
+    private SnapshotView(SnapshotView original, boolean isStreaming) {
+        calls = original.calls;
+        database = original.database;
+        indexes = original.indexes;
+        index = original.index;
+        version = original.version;
+        manifest = original.manifest;
+        answers = original.answers;
+        snapshot = original.snapshot;
+        putsBefore = original.putsBefore;
+        mayHaveStaleEntries = original.mayHaveStaleEntries;
+        owner = original.runningQuery();
+        this.isStreaming = isStreaming;
+    }
+
+    /** The view of a wrapper may read the shared view directly, on the thread of its query. */
+    private @Nullable RunningQuery runningQuery() {
+        return owner == null ? RunningQuery.current() : owner;
+    }
+
+    @Override
+    public <T> Optional<T> feature(Class<T> type) {
+        return type.isInstance(this) ? Optional.of(type.cast(new SnapshotView(this, isStreaming))) : Optional.empty();
+    }
+
+    @Override
+    public TableView streaming() {
+        return new SnapshotView(this, true);
+    }
+
+    @Override
+    public void count(byte[] key, byte[] value) {
+        RunningQuery query = isStreaming ? null : runningQuery();
+        if (query != null) {
+            query.count(Row.size(key, value));
+        }
     }
 
     @Override
@@ -72,7 +123,13 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
 
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
-        return indexes.decode(table, key, get(database.familyOf(table.name()), table.storedKey(key, this)));
+        String family = database.familyOf(table.name());
+        byte[] storedKey = table.storedKey(key, this);
+        byte[] value = get(family, storedKey);
+        if (value != null) {
+            count(storedKey, value);
+        }
+        return indexes.decode(table, key, value);
     }
 
     @Override
@@ -82,9 +139,7 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
 
     @Override
     public byte @Nullable [] get(String family, byte[] key) {
-        byte[] value = call(() -> database.get(snapshot, family, key));
-        RunningQuery.noteRead(value == null ? 0 : Row.size(key, value));
-        return value;
+        return call(() -> database.get(snapshot, family, key));
     }
 
     @Override
@@ -103,11 +158,7 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
 
             @Override
             public boolean read(KeyRange keys, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
-                boolean hasMore = call(() -> database.read(snapshot, family, keys, rowsMax, target));
-                RunningQuery.noteRead(target.stream()
-                        .mapToLong(row -> Row.size(row.getKey(), row.getValue()))
-                        .sum());
-                return hasMore;
+                return call(() -> database.read(snapshot, family, keys, rowsMax, target));
             }
         };
         return Scan.of(stored, NO_WRITES, range);
@@ -126,7 +177,7 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
     @Override
     public Bytes query(Bytes query) {
         try {
-            return answers.apply(query, this);
+            return answers.apply(query, new SnapshotView(this, isStreaming));
         } finally {
             requireIntact();
         }
@@ -153,22 +204,26 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
     }
 
     @Override
-    public synchronized void release() {
-        calls.close();
-        database.release(snapshot);
+    public void release() {
+        synchronized (calls) {
+            calls.close();
+            database.release(snapshot);
+        }
     }
 
     private <T extends @Nullable Object> T call(Supplier<T> read) {
-        RunningQuery.requireMayContinue();
+        requireUnreleased();
         return calls.run(read::get, () -> {
             throw released();
         });
     }
 
     private void requireUnreleased() {
-        RunningQuery.requireMayContinue();
-        if (calls.isClosed()) {
+        RunningQuery query = runningQuery();
+        if (calls.isClosed() || (query != null && query.hasEnded())) {
             throw released();
+        } else if (query != null) {
+            query.requireInTime();
         }
     }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +61,10 @@ class StackOverflowTest {
         var view = (SnapshotView) machine.view(1);
         KeyRange stale = BY_VALUE.all().below(200L).keys();
 
-        onAnotherThread(() -> atEveryDepth(() -> view.passed(BY_VALUE, stale)));
+        onAnotherThread(() -> atEveryDepth(() -> {
+            view.passed(BY_VALUE, stale);
+            return stale;
+        }));
 
         onAnotherThread(view::release);
         assertStillWorks();
@@ -87,7 +91,7 @@ class StackOverflowTest {
         assertStillWorks();
     }
 
-    private void atEveryDepth(Runnable use) {
+    private void atEveryDepth(Supplier<?> use) {
         forEveryDistance(distance -> descend(distance, use));
     }
 
@@ -102,12 +106,12 @@ class StackOverflowTest {
 
     /** Runs the code this many frames before the end of the stack. Returns the distance of the calling frame. */
     @SuppressWarnings("InfiniteRecursion") // the overflow is the point
-    private int descend(int wanted, Runnable use) {
+    private int descend(int wanted, Supplier<?> use) {
         int distance = 0;
         try {
             distance = descend(wanted, use) + 1;
             if (distance == wanted) {
-                use.run();
+                var _ = use.get();
             }
         } catch (StackOverflowError | IllegalArgumentException _) {
             // An overflow inside a codec becomes the second one.

@@ -9,6 +9,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateView;
 import io.consenso.internal.calls.Origin;
 import io.consenso.internal.metrics.SampledLatency;
+import io.consenso.internal.query.QueryBudget;
 import io.consenso.internal.query.RunningQuery;
 import io.consenso.internal.race.Racy;
 import io.consenso.spi.Host;
@@ -30,6 +31,7 @@ public final class Read {
     private final @Nullable Remote remote;
     final Origin origin;
     final long deadlineNanos;
+    private final QueryBudget budget;
 
     /** Replaced by {@link #DONE} after it is done. */
     @Racy("a thread that still sees the first future finds it done, too")
@@ -80,13 +82,15 @@ public final class Read {
             @Nullable Remote remote,
             CompletableFuture<Bytes> future,
             Origin origin,
-            long deadlineNanos) {
+            long deadlineNanos,
+            QueryBudget budget) {
         this.query = query;
         this.trustsLease = trustsLease;
         this.remote = remote;
         this.future = future;
         this.origin = origin;
         this.deadlineNanos = deadlineNanos;
+        this.budget = budget;
     }
 
     public CompletableFuture<Bytes> future() {
@@ -115,7 +119,7 @@ public final class Read {
         if (atBarrier != null) {
             atBarrier.run();
         }
-        return isBarrier() ? Bytes.EMPTY : RunningQuery.run(null, () -> machine.query(query));
+        return isBarrier() ? Bytes.EMPTY : RunningQuery.run(null, budget, () -> machine.query(query));
     }
 
     private void begin() {
@@ -157,10 +161,10 @@ public final class Read {
         begin();
         Function<StateView, Bytes> reader = function;
         if (reader == null) {
-            return RunningQuery.run(future, () -> view.query(query));
+            return RunningQuery.run(future, budget, () -> view.query(query));
         }
         // A function may have effects, such as an export. Only a deadline that it has asked for ends it.
-        return RunningQuery.run(hasOwnDeadline ? future : null, () -> reader.apply(view));
+        return RunningQuery.run(hasOwnDeadline ? future : null, budget, () -> reader.apply(view));
     }
 
     /** Returns whether its future can have callbacks of the application. */

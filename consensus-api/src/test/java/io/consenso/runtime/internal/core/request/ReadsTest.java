@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.internal.calls.Origin;
+import io.consenso.internal.query.QueryBudget;
 import io.consenso.runtime.internal.core.request.LocalRequests.Wake;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.spi.Host;
@@ -43,6 +44,13 @@ final class ReadsTest {
     }
 
     private static Read read(long deadlineNanos) {
-        return new Read(Bytes.EMPTY, false, null, new CompletableFuture<>(), Origin.APPLICATION, deadlineNanos);
+        return new Read(
+                Bytes.EMPTY,
+                false,
+                null,
+                new CompletableFuture<>(),
+                Origin.APPLICATION,
+                deadlineNanos,
+                new QueryBudget(0));
     }
 }

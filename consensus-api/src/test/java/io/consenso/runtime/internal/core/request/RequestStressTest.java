@@ -9,6 +9,7 @@ import io.consenso.ConsensusException;
 import io.consenso.internal.LengthPrefixed;
 import io.consenso.internal.calls.Origin;
 import io.consenso.internal.flow.SendQueue;
+import io.consenso.internal.query.QueryBudget;
 import io.consenso.runtime.internal.core.request.LocalRequests.Wake;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.wire.CommandBlock;
@@ -142,7 +143,8 @@ final class RequestStressTest {
     @Test
     void eachQueryIsTakenOnceAndFreesItsPlace() throws Exception {
         submitAll(id -> {
-            Read read = new Read(Bytes.ofLong(id), false, null, futures.get(id), Origin.APPLICATION, TIMEOUT);
+            Read read = new Read(
+                    Bytes.ofLong(id), false, null, futures.get(id), Origin.APPLICATION, TIMEOUT, new QueryBudget(0));
             Wake wake = reads.add(read, id % 3 == 0);
             if (wake == Wake.NONE ? reads.endBatch() : wake != Wake.JOINS) {
                 run(loop, this::serveArrived);

@@ -57,7 +57,8 @@ public final class Etcd {
     /** Reads a view, which is linearizable unless it may be old. */
     public <T> CompletableFuture<T> read(boolean mayBeOld, LongConsumer responseBytes, Function<Reads, T> read) {
         ReadMode mode = mayBeOld ? ReadMode.LOCAL : ReadMode.LINEARIZABLE;
-        return replica.read(TableView.class, mode, view -> read.apply(new Reads(view, responseBytes)));
+        // A range counts all its keys, also beyond its limit. What it keeps is limited through responseBytes.
+        return replica.read(TableView.class, mode, view -> read.apply(new Reads(view.streaming(), responseBytes)));
     }
 
     /** Stores the addresses of a member, for the list of members. */

@@ -107,7 +107,8 @@ public final class Watches {
         if (view.index() < indexMin) {
             return true;
         }
-        Round round = new Round(new History(view));
+        // A round may read much for many streams, but keeps only a few batches.
+        Round round = new Round(new History(view.streaming()));
         boolean isBehind = false;
         for (WatchStream stream : streams) {
             try {

@@ -79,7 +79,8 @@ public final class JobNode {
                 written = progress;
             }
             if (System.in.available() > 0 && System.in.read() >= 0) {
-                Path rows = replica.read(TableView.class, view -> writeRows(view, Path.of(directory + ".rows.new")))
+                Path rows = replica.read(
+                                TableView.class, view -> writeRows(view.streaming(), Path.of(directory + ".rows.new")))
                         .get();
                 Files.move(rows, Path.of(directory + ".rows"), StandardCopyOption.ATOMIC_MOVE);
             }

@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A group of one replica that fills its heap, and prints the outcomes of its calls. See {@link FullHeapTest}. */
@@ -37,6 +38,7 @@ final class FullHeapNode extends RocksStateMachine<Long, String, Long, Bytes> {
     private static final int ROWS_PER_COMMAND = 100;
     private static final long LEAK = -1;
     private static final Table<Long, String> TEXTS = Table.of("texts", Long.class, Codec.UTF8);
+    private static final Table<Long, Long> NUMBERS = Table.of("numbers", Long.class, Codec.LONG);
     private static final TableIndex<Integer, Long, String> BY_LENGTH =
             TEXTS.index("length", Integer.class, String::length);
     private static final Schema<Long, String, Long, Bytes> SCHEMA =
@@ -48,7 +50,7 @@ final class FullHeapNode extends RocksStateMachine<Long, String, Long, Bytes> {
     private static volatile Object @Nullable [] kept;
 
     private FullHeapNode() {
-        super(SCHEMA, List.of(TEXTS), List.of(BY_LENGTH));
+        super(SCHEMA, List.of(TEXTS, NUMBERS), List.of(BY_LENGTH));
     }
 
     @Override
@@ -58,6 +60,7 @@ final class FullHeapNode extends RocksStateMachine<Long, String, Long, Bytes> {
         }
         for (long key = first; key < first + ROWS_PER_COMMAND; key++) {
             tables.put(TEXTS, key, "x".repeat(ROW_BYTES));
+            LongStream.range(10 * key, 10 * key + 10).forEach(number -> tables.put(NUMBERS, number, number));
         }
         return first;
     }
@@ -71,25 +74,14 @@ final class FullHeapNode extends RocksStateMachine<Long, String, Long, Bytes> {
                 sizeOf(LongStream.range(0, ROWS)
                         .mapToObj(key -> view.get(TEXTS, key))
                         .toList());
-            case "half" -> sizeOf(view.scan(TEXTS.all()).limit(ROWS / 2).toList());
-            default ->
-                view.scan(TEXTS.all())
-                        .filter(row -> collectsGarbage(row.getKey()))
-                        .count();
+            case "numbers" -> sizeOf(view.scan(NUMBERS.all()).toList());
+            case "some" -> sizeOf(view.scan(TEXTS.all()).limit(400).toList());
+            default -> view.streaming().scan(TEXTS.all()).count();
         };
     }
 
     private static long sizeOf(List<?> rows) {
         return rows.size();
-    }
-
-    /** A soft reference that is not used between two collections may be cleared. */
-    private static boolean collectsGarbage(long key) {
-        if (key % 2_000 == 1_000) {
-            System.gc();
-            System.gc();
-        }
-        return true;
     }
 
     /** Takes the scenario, the directory and the port. */
@@ -123,21 +115,17 @@ final class FullHeapNode extends RocksStateMachine<Long, String, Long, Bytes> {
                 "a function keeps the table",
                 replica.read(
                         TableView.class, view -> sizeOf(view.scan(TEXTS.all()).toList())));
-        print("keeps 40 MB", texts.query("half"));
+        print("keeps small rows", texts.query("numbers"));
+        var many = Stream.generate(() -> texts.query("table")).limit(32).toList();
+        print(
+                "many keep the table",
+                CompletableFuture.allOf(many.toArray(CompletableFuture<?>[]::new))
+                        .handle((_, _) -> many.stream()
+                                        .filter(CompletableFuture::isCompletedExceptionally)
+                                        .count() + " fail"));
+        print("keeps 4 MB", texts.query("some"));
         print("counts the table", texts.query("count"));
-        keepAllBut(7 << 20);
-        print("counts the table in a nearly full heap", texts.query("count"));
         print("a command", texts.propose(0L));
-    }
-
-    private static void keepAllBut(long freeBytes) {
-        System.gc();
-        System.gc();
-        Runtime jvm = Runtime.getRuntime();
-        long bytes = jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory() - freeBytes;
-        for (; bytes > 0; bytes -= ROW_BYTES) {
-            kept = new Object[] {kept, new byte[ROW_BYTES]};
-        }
     }
 
     private static void halt(Replica replica) throws Exception {

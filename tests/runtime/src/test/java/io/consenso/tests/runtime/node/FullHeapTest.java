@@ -23,19 +23,20 @@ class FullHeapTest {
     @TempDir
     private Path directory;
 
-    /** The JVM exits if an allocation fails on any thread. With the second flag, it clears soft references early. */
+    /** The JVM exits if an allocation fails on any thread. */
     @ParameterizedTest
-    @ValueSource(strings = {"-XX:+UseG1GC", "-XX:+UseSerialGC"})
+    @ValueSource(strings = {"-XX:+UseG1GC", "-XX:+UseSerialGC", "-XX:+UseParallelGC", "-XX:+UseZGC"})
     void onlyTheQueriesThatOutgrowTheHeapFail(String collector) throws Exception {
-        assertThat(run("queries", collector, "-XX:+ExitOnOutOfMemoryError", "-XX:SoftRefLRUPolicyMSPerMB=0"))
+        assertThat(run("queries", collector, "-XX:+ExitOnOutOfMemoryError"))
                 .containsSubsequence(
-                        "keeps the table: OutOfMemoryError",
-                        "keeps the index: OutOfMemoryError",
-                        "keeps single rows: OutOfMemoryError",
-                        "a function keeps the table: OutOfMemoryError",
-                        "keeps 40 MB: 4000",
+                        "keeps the table: Rejected",
+                        "keeps the index: Rejected",
+                        "keeps single rows: Rejected",
+                        "a function keeps the table: Rejected",
+                        "keeps small rows: Rejected",
+                        "many keep the table: 32 fail",
+                        "keeps 4 MB: 400",
                         "counts the table: 8000",
-                        "counts the table in a nearly full heap: 8000",
                         "a command: 0");
     }
 
