@@ -79,7 +79,7 @@ final class LocalGroup implements UpCluster {
             nodes.launcher().start(created);
         }
         LocalNode added = nodes.all().get(last);
-        while (added.fault() == LocalNode.Fault.NONE && added.info().isEmpty()) {
+        while (added.info().isEmpty() && added.isStarting()) {
             Thread.sleep(100);
         }
         addVoter(last);

@@ -35,7 +35,7 @@ final class OfferedByKv {
     private static final int PEERS = 10_000;
 
     // A server cannot list its routes, so these are tried.
-    private static final List<String> PAGE_ROUTES = List.of("GET /", "GET /nodes", "GET /writes", "POST /action");
+    private static final List<String> PAGE_ROUTES = List.of("GET /", "GET /view", "POST /action");
     private static final List<String> MONITORING_ROUTES = List.of("GET /metrics", "GET /live", "GET /ready");
 
     /** Success, the refusal of an empty action, and a node that is not ready. */
