@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.cli.Consenso;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
+import io.consenso.transport.netty.ClusterSecret;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,15 +29,10 @@ class LedgerCommandTest {
     @Timeout(120)
     @Tag("long")
     void theCommandsOfTheReadmeWork(@TempDir Path data) throws Exception {
-        do {
-            port = LocalCluster.freePorts(3).getFirst();
-        } while (!LocalCluster.isFree(port + 1) || !LocalCluster.isFree(port + 2));
+        choosePorts();
         LocalProcess up = start(data.resolve("up.log"), LedgerCommand.class, "up", "--port=" + port, "--data=" + data);
         try {
-            while (!Files.readString(up.log()).contains("Press Ctrl-C")) {
-                assertThat(up.isRunning()).as(Files.readString(up.log())).isTrue();
-                Thread.sleep(50);
-            }
+            awaitStart(up);
             useAccounts();
             String at = "--at=" + UpCommand.addresses(port);
             LocalProcess check = start(data.resolve("check.log"), Consenso.class, "check", "--group=ledger", at);
@@ -44,6 +41,40 @@ class LedgerCommandTest {
                     .isZero();
         } finally {
             up.stop();
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    @Tag("long")
+    void upPassesTheSecretOfItsEnvironmentToItsNodes(@TempDir Path data) throws Exception {
+        Path secret = data.resolve("secret");
+        ClusterSecret.create(secret);
+        ClusterSecret.issueClientKey(secret, data.resolve("key"));
+        choosePorts();
+        List<String> arguments = List.of("up", "--port=" + port, "--data=" + data.resolve("nodes"));
+        var up = new LocalProcess("up", LocalProcess.java(LedgerCommand.class, arguments), data.resolve("up.log"));
+        up.start(Map.of("CONSENSO_SECRET_FILE", secret.toString()));
+        try {
+            awaitStart(up);
+            assertThat(run(0, "open ann 1000 --secret-file " + data.resolve("key")))
+                    .contains("ann has 1000");
+            assertThat(run(1, "total")).contains("requires TLS");
+        } finally {
+            up.stop();
+        }
+    }
+
+    private void choosePorts() {
+        do {
+            port = LocalCluster.freePorts(3).getFirst();
+        } while (!LocalCluster.isFree(port + 1) || !LocalCluster.isFree(port + 2));
+    }
+
+    private static void awaitStart(LocalProcess up) throws IOException, InterruptedException {
+        while (!Files.readString(up.log()).contains("Press Ctrl-C")) {
+            assertThat(up.isRunning()).as(Files.readString(up.log())).isTrue();
+            Thread.sleep(50);
         }
     }
 

@@ -14,15 +14,15 @@ class ApiAccess {
         Binder settings = Binder.get(environment);
         boolean isLocal = settings.bind("server.address", InetAddress.class)
                 .map(InetAddress::isLoopbackAddress)
-                .orElse(false);
+                .orElseGet(() -> false);
         boolean checksClients =
-                settings.bind("server.ssl.enabled", Boolean.class).orElse(true)
+                settings.bind("server.ssl.enabled", Boolean.class).orElseGet(() -> true)
                         && settings.bind("server.ssl.client-auth", String.class)
-                                .orElse("")
+                                .orElseGet(() -> "")
                                 .equalsIgnoreCase("need");
         if (!isLocal
                 && !checksClients
-                && !settings.bind("jobs.insecure", Boolean.class).orElse(false)) {
+                && !settings.bind("jobs.insecure", Boolean.class).orElseGet(() -> false)) {
             throw new IllegalStateException("server.address is not a loopback address, so callers need certificates."
                     + " Configure server.ssl with client-auth=need."
                     + " To serve everyone who reaches the port, set jobs.insecure=true");

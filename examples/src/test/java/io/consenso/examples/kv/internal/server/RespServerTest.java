@@ -193,7 +193,7 @@ class RespServerTest {
         assertThat(call("COMMAND", "COUNT")).isEqualTo(":46\r\n");
         assertThat(call("COMMAND", "DOCS")).isEqualTo("*0\r\n");
         assertThat(call("COMMAND"))
-                .startsWith("*44\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
+                .startsWith("*46\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
         assertThat(call("CONFIG", "GET", "save")).isEqualTo("*2\r\n$4\r\nsave\r\n$0\r\n\r\n");
         assertThat(call("CONFIG", "GET", "appendonly")).isEqualTo("*2\r\n$10\r\nappendonly\r\n$3\r\nyes\r\n");
         assertThat(call("CONFIG", "GET", "no-such")).isEqualTo("*0\r\n");
