@@ -67,13 +67,13 @@ class SecretTest {
                 .asString()
                 .contains("No member");
         assertThat(log.getAll() + server.getBean(Groups.class).report() + server.getBean(ConsensoProperties.class))
-                .contains("with TLS")
+                .contains(secret.toString())
                 .doesNotContain("not a property", "consenso-secret-1", "consenso-client-1");
     }
 
     @Test
-    void anInsecureMemberServesClientsWithAndWithoutTheSecret(CapturedOutput log) {
-        apps.start(
+    void anInsecureMemberServesClientsWithAndWithoutTheSecret() {
+        var server = apps.start(
                 member,
                 "consenso.secret-file=" + secret,
                 variable("CONSENSO_INSECURE", "yes"),
@@ -82,7 +82,10 @@ class SecretTest {
         assertThat(Apps.add(apps.start(client), 1)).isEqualTo(1);
         assertThat(Apps.add(apps.start(client, "consenso.secret-file=" + secret), 1))
                 .isEqualTo(2);
-        assertThat(log).contains("with and without TLS");
+        assertThat(server.getBean(Node.class).transport().advice())
+                .singleElement()
+                .asString()
+                .contains("without TLS");
     }
 
     /** Both fail before they open a socket. */

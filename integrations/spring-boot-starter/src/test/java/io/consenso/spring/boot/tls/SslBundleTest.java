@@ -202,7 +202,7 @@ class SslBundleTest {
         client(pem("ours/client").subList(0, 2));
         awaitOutput(output, "has no certificate from a trusted authority");
         client(List.of());
-        awaitOutput(output, "check that both sides use TLS");
+        awaitOutput(output, "the other side refused: it requires TLS");
     }
 
     @Test
