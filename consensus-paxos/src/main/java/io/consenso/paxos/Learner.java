@@ -43,7 +43,7 @@ final class Learner {
     private final TreeSet<Long> ahead = new TreeSet<>();
 
     private final Map<PeerId, Known> chosenAt = new HashMap<>();
-    /** The highest value in {@code chosenAt} of a peer that can send the values, or 0. */
+    /** The highest value in {@code chosenAt}, or 0. */
     private long chosenElsewhere;
 
     private long watermarkBallot;
@@ -177,7 +177,7 @@ final class Learner {
     void knownAt(PeerId peer, long upTo) {
         if (upTo > knownAt(peer)) {
             known(peer).upTo = upTo;
-            chosenElsewhere = state.isWitness(peer) ? chosenElsewhere : Math.max(chosenElsewhere, upTo);
+            chosenElsewhere = Math.max(chosenElsewhere, upTo);
         }
     }
 
@@ -264,13 +264,7 @@ final class Learner {
     }
 
     private long highestKnown() {
-        long highest = 0;
-        for (Map.Entry<PeerId, Known> there : chosenAt.entrySet()) {
-            if (there.getValue().upTo > highest && !state.isWitness(there.getKey())) {
-                highest = there.getValue().upTo;
-            }
-        }
-        return highest;
+        return chosenAt.values().stream().mapToLong(known -> known.upTo).max().orElse(0);
     }
 
     private void ask() {
@@ -286,17 +280,18 @@ final class Learner {
 
     /**
      * Returns the same peer again if its last answer contained new values. Otherwise returns the next peer that knows
-     * more than this replica, the leader last. This continues while a snapshot is fetched, because another peer may
-     * still have the entries.
+     * more than this replica, the leader and the witnesses last. This continues while a snapshot is fetched, because
+     * another peer may still have the entries.
      */
     private PeerId nextPeerToAsk() {
         if (!isUrgent || turns < 0) {
             turns++;
         }
         List<PeerId> knowing = chosenAt.entrySet().stream()
-                .filter(peer -> peer.getValue().upTo > state.chosen() && !state.isWitness(peer.getKey()))
+                .filter(peer -> peer.getValue().upTo > state.chosen())
                 .map(Map.Entry::getKey)
-                .sorted(Comparator.comparing((PeerId peer) -> leader.equals(Optional.of(peer)))
+                .sorted(Comparator.comparing(state::isWitness)
+                        .thenComparing(peer -> leader.equals(Optional.of(peer)))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
         return knowing.get(turns % knowing.size());
@@ -472,13 +467,13 @@ final class Learner {
 
     /**
      * Answers a peer that lacks chosen values. A witness receives no commands, and learns nothing beyond its request: the
-     * leader decides how much a witness may know. A witness itself cannot answer.
+     * leader decides how much a witness may know.
+     *
+     * <p>A witness itself answers only up to the first command that the peer lacks. It reports no later slot as chosen, so
+     * that the peer asks another replica for the rest.
      */
     void onLearnRequest(PeerId from, LearnRequest request) {
         unanswered.remove(from);
-        if (state.isWitness(state.self())) {
-            return;
-        }
         boolean isWitness = state.isWitness(from);
         long told = isWitness ? Math.min(request.last(), state.chosen()) : state.chosen();
         long floor = state.records().floor().index();
@@ -486,6 +481,10 @@ final class Learner {
         // The ballot of the floor is known, so a peer that has this record needs no snapshot.
         List<Run> same = request.first() < floor ? List.of() : same(request, last);
         long lacking = firstLacking(request, same);
+        if (lacking <= floor && state.isWitness(state.self())) {
+            answer(from, lacking - 1, same, List.of());
+            return;
+        }
         if (lacking <= floor) {
             SnapshotMeta meta = state.snapshot()
                     .orElseThrow(() -> new InvariantViolation("the log is compacted, but there is no snapshot"));
@@ -508,11 +507,18 @@ final class Learner {
             next = run.last() + 1;
         }
         addEntries(entries, next, loaded, budget);
-        answer(
-                from,
-                told,
-                same,
-                isWitness ? entries.stream().map(Entry::forWitness).toList() : entries);
+        if (isWitness) {
+            answer(from, told, same, entries.stream().map(Entry::forWitness).toList());
+        } else {
+            List<Entry> values = entries.stream()
+                    .takeWhile(entry -> entry.kind() != Entry.Kind.OMITTED)
+                    .toList();
+            answer(
+                    from,
+                    values.size() < entries.size() ? entries.get(values.size()).index() - 1 : told,
+                    same,
+                    values);
+        }
     }
 
     private void answer(PeerId to, long told, List<Run> same, List<Entry> sent) {

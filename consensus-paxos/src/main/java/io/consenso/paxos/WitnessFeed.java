@@ -2,19 +2,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos;
 
+import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.parts.OldEntries;
 import io.consenso.engine.parts.WitnessPace;
 import io.consenso.paxos.OpenProposals.Proposed;
+import io.consenso.paxos.internal.quorum.Quorums;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the witnesses receive a proposal, and how far they may know the log to be chosen. A witness has no
  * commands to pass on, so it must stay behind the voters with data. See {@link OldEntries} and {@link WitnessPace}.
+ *
+ * <p>A witness gets a proposal that a voter with data lacks only if the leader can then go on without that voter. Otherwise
+ * this leader would step down, and its successor would need the command for which the witness has voted.
  *
  * <p>A witness learns that a slot is chosen only when the voters with data durably know this. Late voters are excepted,
  * and the leader can be one of them.
@@ -35,6 +45,9 @@ final class WitnessFeed {
     /** The last slot that may hold something else than a no-op. An earlier leader may not have reported its last ones. */
     private long lastValue;
 
+    /** The new voters, while the last proposed step of a change lets them decide. */
+    private @Nullable Quorums proposedVoters;
+
     WitnessFeed(PaxosState state, Peers peers, OpenProposals open) {
         this.state = state;
         this.peers = peers;
@@ -47,6 +60,13 @@ final class WitnessFeed {
     void proposed(Entry entry) {
         lastProposed = Math.max(lastProposed, entry.index());
         lastValue = entry.kind() == Entry.Kind.NOOP ? lastValue : Math.max(lastValue, entry.index());
+        if (entry.kind() == Entry.Kind.MEMBERSHIP) {
+            proposedVoters = MembershipCodec.decode(entry.payload())
+                    .change()
+                    .filter(Membership.Change::isDecided)
+                    .map(change -> Quorums.of(change.voters(), state.options()))
+                    .orElse(null);
+        }
     }
 
     /** Records that a voter has stored the log up to this slot. */
@@ -94,6 +114,7 @@ final class WitnessFeed {
             return true;
         }
         boolean isStored = false;
+        long missed = 0;
         for (PeerId voter : state.quorumsAt(slot).voters()) {
             if (!state.isWitness(voter)) {
                 boolean hasVoted = proposed.votes().contains(voter);
@@ -101,9 +122,27 @@ final class WitnessFeed {
                 if (!hasVoted && slot > lastWithout(voter)) {
                     return false;
                 }
+                missed = hasVoted ? missed : Math.max(missed, Math.min(peers.get(voter).votedTo + 1, slot));
             }
         }
-        return isStored;
+        return isStored && (missed == 0 || canGoOn(proposed, missed));
+    }
+
+    /**
+     * Returns whether the witnesses complete a write quorum for the proposal, and the new voters of a change have one too.
+     * A peer counts only if it has answered since the voters became late, because the same fault may have cut it off.
+     *
+     * @param missed the first slot for which no late voter has voted
+     */
+    private boolean canGoOn(Proposed proposed, long missed) {
+        List<PeerId> answering = state.membership().members().keySet().stream()
+                .filter(peer -> old.wasOld(missed, peers.heardAt(peer)))
+                .toList();
+        Set<PeerId> votes = new HashSet<>(proposed.votes());
+        answering.stream().filter(state::isWitness).forEach(votes::add);
+        return state.quorumsAt(proposed.entry().index()).isQ2(votes)
+                && Objects.requireNonNullElse(proposedVoters, state.quorumsAt(Long.MAX_VALUE))
+                        .isQ2(answering);
     }
 
     /** Returns the last slot whose proposal the witnesses may receive without the vote of this voter. */

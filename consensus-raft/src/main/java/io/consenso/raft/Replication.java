@@ -33,7 +33,7 @@ final class Replication {
     Replication(RaftState state) {
         this.state = state;
         long next = state.log().lastIndex() + 1;
-        witnesses = new WitnessFeed(state, this::peer);
+        witnesses = new WitnessFeed(state, this);
         for (PeerId peer : state.memberships().everyone()) {
             peers.put(peer, new PeerProgress(peer, state.isWitness(peer), state.options(), next, state.now()));
         }
@@ -79,7 +79,7 @@ final class Replication {
         return peers.values();
     }
 
-    private PeerProgress peer(PeerId id) {
+    PeerProgress peer(PeerId id) {
         PeerProgress peer = peers.get(id);
         if (peer == null) {
             throw new InvariantViolation(id + " is not a peer of this leader");

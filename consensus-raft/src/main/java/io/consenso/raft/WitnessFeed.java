@@ -7,24 +7,23 @@ import io.consenso.engine.parts.OldEntries;
 import io.consenso.engine.parts.WitnessPace;
 import io.consenso.spi.Entry;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Decides which entries the witnesses of one leader receive. A witness has no commands to pass on, so it must stay behind
  * the voters with data. See {@link OldEntries} and {@link WitnessPace}.
+ *
+ * <p>A witness gets an entry that a voter with data lacks only if the leader can then commit it. Otherwise this leader would
+ * step down, and the witness would refuse its vote to the voter that has to replace it.
  */
 final class WitnessFeed {
     private final RaftState state;
-    private final Function<PeerId, PeerProgress> peers;
+    private final Replication replication;
     private final OldEntries old;
     private final WitnessPace pace;
 
-    /**
-     * @param peers returns the progress of another voter
-     */
-    WitnessFeed(RaftState state, Function<PeerId, PeerProgress> peers) {
+    WitnessFeed(RaftState state, Replication replication) {
         this.state = state;
-        this.peers = peers;
+        this.replication = replication;
         old = new OldEntries(state.options().heartbeatInterval().toNanos(), state.now());
         pace = new WitnessPace(old, state.electionTimeoutNanos(), state.now());
     }
@@ -53,21 +52,41 @@ final class WitnessFeed {
     private long lastForWitnesses() {
         long everywhere = Long.MAX_VALUE;
         long anywhere = 0;
+        long bySlowest = Long.MAX_VALUE;
+        long byBestLate = 0;
         List<PeerId> withData = state.quorum().voterSets().stream()
                 .flatMap(List::stream)
                 .filter(voter -> !state.isWitness(voter))
                 .toList();
         for (PeerId voter : withData) {
             boolean isSelf = voter.equals(state.self());
-            long stored =
-                    isSelf ? state.log().durableIndex() : peers.apply(voter).match();
-            long heardAt = isSelf ? state.now() : peers.apply(voter).heardAt();
+            long stored = isSelf ? state.log().durableIndex() : replication.matchOf(voter);
+            long heardAt = isSelf ? state.now() : replication.peer(voter).heardAt();
             pace.stored(voter, stored, state.now());
             anywhere = Math.max(anywhere, stored);
+            bySlowest = Math.min(bySlowest, stored);
+            byBestLate = stored < old.last() ? Math.max(byBestLate, stored) : byBestLate;
             everywhere = Math.min(everywhere, stored < old.last() ? pace.limit(voter, heardAt, state.now()) : stored);
         }
         long last = Math.min(everywhere, anywhere);
+        if (last > bySlowest) {
+            last = Math.min(last, Math.max(bySlowest, lastCommittable(byBestLate + 1)));
+        }
         pace.released(last, state.now());
         return last;
+    }
+
+    /**
+     * Returns the last entry that is committed if the witnesses store all that they get. A witness counts only if it has
+     * answered since the voters became late, because the same fault may have cut it off.
+     *
+     * @param missed the first entry that no late voter has
+     */
+    private long lastCommittable(long missed) {
+        long reached = replication.majorityReached(
+                peer -> peer.isWitness() && old.wasOld(missed, peer.heardAt()) ? Long.MAX_VALUE : peer.match(),
+                state.log().durableIndex());
+        // A leader commits nothing more until a majority has the entry with the newest members.
+        return reached < state.membership().index() ? state.commitIndex() : Math.max(reached, state.commitIndex());
     }
 }

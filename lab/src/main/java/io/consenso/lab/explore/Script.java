@@ -31,6 +31,7 @@ record Script(
             of("hand-over", 3, 3, new Step.HandOver(Nodes.peer(2))),
             of("add-witness", 3, 2, change(Nodes.of(3), Nodes.NONE)).witness(3),
             of("remove-witness", 4, 3, change(Nodes.of(4), Nodes.of(3))).witness(3),
+            of("replace-witness", 4, 3, change(Nodes.of(4), Nodes.of(3))).witness(3, 4),
             of("sleep", 3, 3, new Step.Idle()).alike(Nodes.of(2, 3)),
             of("raise-version", 3, 3, upgrade(2), upgrade(3), upgrade(1), new Step.AwaitVersion(), new Step.Compact()),
             of("restore", 4, 3, new Step.BackUp(), new Step.Restore(Nodes.peer(3)), change(Nodes.of(4), Nodes.NONE)),
@@ -92,8 +93,8 @@ record Script(
         return new Script(name, nodes, founders, witnesses, List.of(sets), start, steps);
     }
 
-    private Script witness(int number) {
-        return new Script(name, nodes, founders, Nodes.of(number), alike, start, steps);
+    private Script witness(int... numbers) {
+        return new Script(name, nodes, founders, Nodes.of(numbers), alike, start, steps);
     }
 
     boolean has(Class<? extends Step> kind) {

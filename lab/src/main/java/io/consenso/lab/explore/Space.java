@@ -79,11 +79,11 @@ final class Space {
         Run.Outcome calm = Run.of(Case.parse(subject, BUSY_AND_DISTANT, ""), Trace.hashOnly(), seen);
         phases = calm.phases().size() + PHASES_AFTER_SCRIPT;
         Run.of(Case.parse(subject, 0, "down:n1@0-"), Trace.hashOnly(), seen);
-        listConditions();
+        listConditions(subject.script().witnesses());
         all.addAll(losses);
     }
 
-    private void listConditions() {
+    private void listConditions(Nodes witnesses) {
         for (Nodes node : nodes.each()) {
             Arrays.stream(Condition.Kind.values())
                     .filter(kind -> !kind.isOfLinks())
@@ -99,6 +99,13 @@ final class Space {
             for (Nodes to : nodes.without(from).each()) {
                 links.add(Condition.cut(from, to));
                 links.add(Condition.of(Condition.Kind.MUTE, from, to, ""));
+            }
+        }
+        // The first leader keeps only its link to one witness, which it may then get ahead of the other voters.
+        for (Nodes witness : witnesses.without(Nodes.of(1)).each()) {
+            Nodes others = nodes.without(Nodes.of(1)).without(witness);
+            if (!others.isEmpty()) {
+                links.add(Condition.cut(Nodes.of(1), others));
             }
         }
         all.addAll(ofReplicas);

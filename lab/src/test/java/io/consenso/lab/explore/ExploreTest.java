@@ -41,6 +41,7 @@ class ExploreTest {
             Map.entry("hand-over", "n2 elected"),
             Map.entry("add-witness", "witnesses [n3] committed"),
             Map.entry("remove-witness", ": [n1, n2, n4] committed"),
+            Map.entry("replace-witness", "witnesses [n4] committed"),
             Map.entry("sleep", "first Asleep"),
             Map.entry("raise-version", "version raised"),
             Map.entry("restore", ": [n3, n4] committed"),

@@ -27,8 +27,8 @@ final class MembershipMutants {
                         "witness-has-what-no-disk-has",
                         "A witness receives only what a voter with data has on disk.",
                         "raft/WitnessFeed",
-                        "long last = Math.min(everywhere, anywhere);",
-                        "long last = Math.min(everywhere, state.log().lastIndex());",
+                        "if (last > bySlowest) {",
+                        "last = Math.min(everywhere, state.log().lastIndex()); if (false) {",
                         "WitnessScenarioTest#theWitnessHasNothingThatTheLeaderCanLose"),
                 mutant(
                         "witness-becomes-a-voter-with-data",
@@ -158,8 +158,8 @@ final class MembershipMutants {
                         "witness-has-what-no-disk-has",
                         "A witness receives only what a voter with data has on disk.",
                         "paxos/WitnessFeed",
-                        "        return isStored;",
-                        "        return true;",
+                        "return isStored && (missed == 0 || canGoOn(proposed, missed));",
+                        "return true;",
                         "WitnessScenarioTest#theWitnessHasNothingThatTheLeaderCanLose"),
                 mutant(
                         "new-voters-decide-too-early",
