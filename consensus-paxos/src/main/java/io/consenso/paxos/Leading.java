@@ -210,6 +210,12 @@ final class Leading extends Phase {
                 && promises.satisfy(state().quorumsAt(nextSlot));
     }
 
+    /** Returns whether a proposal with this payload keeps the limit for the bytes that are not chosen yet. */
+    boolean hasRoomFor(Bytes payload) {
+        int size = new Entry(nextSlot, ballot(), Entry.Kind.COMMANDS, payload).size();
+        return open.bytes() == 0 || open.bytes() + size <= state().options().uncommittedBytesMax();
+    }
+
     void proposeNext(Entry.Kind kind, Bytes payload) {
         propose(nextSlot, kind, payload);
         nextSlot++;
@@ -232,11 +238,8 @@ final class Leading extends Phase {
     void propose(List<Engine.Proposal> proposals) {
         boolean isFull = false;
         for (Engine.Proposal proposal : proposals) {
-            int size = new Entry(nextSlot, ballot(), Entry.Kind.COMMANDS, proposal.payload()).size();
             // After one proposal is refused, refuse all later ones of the batch, to keep their order.
-            isFull |= !mayProposeNext()
-                    || (open.bytes() > 0
-                            && open.bytes() + size > state().options().uncommittedBytesMax());
+            isFull |= !mayProposeNext() || !hasRoomFor(proposal.payload());
             if (isFull) {
                 state().outbox().refuse(proposal);
             } else {

@@ -181,7 +181,7 @@ final class MembershipProposer {
     private void complete() {
         long last = state.configurations().lastOfOldVoters();
         // The first no-op of the new voters tells them that all earlier slots are chosen.
-        while (leader.nextSlot() <= last + 1 && leader.mayProposeNext()) {
+        while (leader.nextSlot() <= last + 1 && leader.mayProposeNext() && leader.hasRoomFor(Bytes.EMPTY)) {
             leader.proposeNext(Entry.Kind.NOOP, Bytes.EMPTY);
         }
         if (leader.nextSlot() <= last + 1 || !leader.mayProposeNext()) {

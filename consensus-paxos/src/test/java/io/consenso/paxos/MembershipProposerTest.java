@@ -15,6 +15,7 @@ import static io.consenso.paxos.EngineHarness.proposed;
 import static io.consenso.paxos.EngineHarness.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.MembershipCodec;
@@ -48,6 +49,20 @@ class MembershipProposerTest {
         harness.pollAndPersist();
         harness.receive(N2, accepted(harness.ballot(), slot));
         return harness.pollAndPersist();
+    }
+
+    /** A follower drops what exceeds its own limits, and lost proposals are repeated only one message at a time. */
+    @Test
+    void theNoOpsOfAChangeKeepTheLimitForUncommittedBytes() {
+        long noopBytes = new Entry(1, OLD, Entry.Kind.NOOP, Bytes.EMPTY).size();
+        harness.options = harness.options.toBuilder()
+                .slotsMax(100)
+                .uncommittedBytesMax(3 * noopBytes)
+                .build();
+        harness.knowing(OLD, 1, entry(THREE, begun)).start().prepare();
+        harness.promised(N2, 1, entry(begun, decided));
+        assertThat(proposed(choose(2), N3)).extracting(Entry::index).containsExactly(3L, 4L, 5L);
+        assertThat(proposed(choose(3), N3)).extracting(Entry::index).containsExactly(6L);
     }
 
     /** Source: frankenpaxos, commit c521295d. */
