@@ -40,6 +40,10 @@ final class SendWindow {
     private long activeAtNanos;
     private long busySinceNanos;
     private long overloadedUntilNanos = Long.MIN_VALUE;
+
+    /** One timeout after the last answer that has waited long for other senders. */
+    private long sharedUntilNanos = Long.MIN_VALUE;
+
     private long leftNanos;
 
     /** How long the oldest waiting command has waited, or 0 under overload. */
@@ -151,7 +155,9 @@ final class SendWindow {
         long oldestLeftNanos = isEmpty() ? leftNanos : batches.element().deadlineNanos() - nowNanos;
         long slackNanos = Math.min(leftNanos, oldestLeftNanos) - (long) nanosOfOthers() - timeoutNanos / 10;
         // A larger window shortens only the wait for other senders, and for the commits that their work does not cover.
-        long uncoveredNanos = Math.max(0, 12 * commitNanos - (long) nanosOfOthers());
+        // One quick answer does not show that they have left: all windows shrink together before the deadlines. If each
+        // sender then filled the gap, they would log more than a timeout of work.
+        long uncoveredNanos = nowNanos < sharedUntilNanos ? 0 : Math.max(0, 12 * commitNanos - (long) nanosOfOthers());
         long usefulNanos = Math.max(0, Math.min(slackNanos, uncoveredNanos + (long) nanosOfOthers() / 8));
         long steady = 1 + (workNanos + Math.min(2 * waitedNanos, usefulNanos)) / Math.max(1, applyNanos);
         long inTime = Math.min(timeoutNanos / 5 * 3, slackNanos) / Math.max(1, applyNanos);
@@ -276,6 +282,7 @@ final class SendWindow {
                 Math.max(1, nowNanos - batch.busySinceNanos()));
         roundTripNanos = Math.min(roundTripNanos, last.nanos());
         busySinceNanos = nowNanos;
+        sharedUntilNanos = isCrowded() ? nowNanos + timeoutNanos : sharedUntilNanos;
         boolean isOverloaded = isOverloaded(nowNanos);
         resizeCommands(isOverloaded);
         byteLimit.answered(last, isOverloaded, isCostHidden, nowNanos);

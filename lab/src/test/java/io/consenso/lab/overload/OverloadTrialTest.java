@@ -44,6 +44,7 @@ final class OverloadTrialTest {
         "PAXOS, 810713, many distant senders know a slow disk only from lone commands",
         "RAFT, 810716, many distant senders know a narrow link only from lone commands",
         "RAFT, 198647033, each of many senders gets rare answers from slow disks",
+        "PAXOS, 116316802, the windows of all senders shrink together, and each then gets a quick answer",
         "PAXOS, 174295210, answers on a narrow link take more than a tenth of the timeout"
     })
     void theGroupRecovers(Protocol protocol, long seed, String situation) {
