@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -19,9 +20,12 @@ import io.consenso.testkit.trial.TrialFailure;
 import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.Workload;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +66,26 @@ final class TrialTest {
         Campaign.Outcome again = run(trial.schedule(failure.schedule()), failure.seed(), 1, 1);
         assertThat(again.failures()).hasSize(1);
         assertThat(again.failures().getFirst()).hasMessageContaining("replicas differ");
+    }
+
+    @Test
+    void aFailedSeedIsPrintedBeforeItIsAnalyzed() {
+        var printed = new ByteArrayOutputStream();
+        List<String> printedAtChecks = new ArrayList<>();
+        Trial<RegisterMachine> trial = TrialContract.trial(new TestedRaft())
+                .schedule(FaultSchedule.parse("none"))
+                .always("never holds", _ -> {
+                    printedAtChecks.add(printed.toString(UTF_8));
+                    throw new AssertionError("planted");
+                });
+        PrintStream out = System.out;
+        System.setOut(new PrintStream(printed, true, UTF_8));
+        try {
+            assertThat(run(trial, 7, 1, 1).failures()).hasSize(1);
+        } finally {
+            System.setOut(out);
+        }
+        assertThat(printedAtChecks.getLast()).contains("seed 7 has failed: ", "never holds", "-Dconsenso.seed=7");
     }
 
     @Test

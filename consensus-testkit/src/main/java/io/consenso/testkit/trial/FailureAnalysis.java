@@ -34,7 +34,10 @@ final class FailureAnalysis<S extends ReplicatedState> {
         smallest = first;
     }
 
+    /** Prints the seed first, because the analysis can take minutes, and the process may be stopped meanwhile. */
     TrialFailure failure() {
+        System.out.println("seed " + seed + " has failed: " + first.headline() + System.lineSeparator()
+                + "looking for fewer faults; to repeat the run: " + replay.line(seed));
         FaultSchedule few = FaultSchedules.shrink(first.schedule, this::failsAlike, RUNS_MAX);
         Trace trace = Trace.recordingLast(EVENTS_DRAWN);
         Optional<FailedRun> again = failedRun(few, trace);
