@@ -30,7 +30,7 @@ final class EtcdTrial {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int[] SIZES = {1, 3, 3, 3, 3, 3, 3, 3, 3, 5};
 
-    /** What a run has reached. Two runs with the same seed have equal reports. */
+    /** What a run has reached. Two runs with the same seed have equal reports if their snapshots have equal sizes. */
     record Report(Map<Case, Long> reached, Map<FaultKind, Long> faults, long fingerprint) {}
 
     private final SimulatedEtcd etcd;
@@ -52,12 +52,21 @@ final class EtcdTrial {
 
     /** Throws {@link AssertionError} with the command that repeats the run. */
     static Report run(Protocol engine, long seed) {
+        return run(engine, seed, 64);
+    }
+
+    /** Runs the seed with more entries between two snapshots than a run writes. */
+    static Report runWithoutSnapshots(Protocol engine, long seed) {
+        return run(engine, seed, 1 << 20);
+    }
+
+    private static Report run(Protocol engine, long seed, long snapshotEntriesMin) {
         int size = SIZES[Math.floorMod(seed, SIZES.length)];
         try (SimulatedEtcd etcd = new SimulatedEtcd(engine, seed, size)) {
             RandomGenerator random = etcd.simulation.random("setup");
             EtcdTrial trial = new EtcdTrial(etcd, random);
             try {
-                return trial.run(random);
+                return trial.run(random, snapshotEntriesMin);
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
                         "seed " + seed + " fails " + e.getMessage()
@@ -68,13 +77,13 @@ final class EtcdTrial {
         }
     }
 
-    private Report run(RandomGenerator random) {
+    private Report run(RandomGenerator random, long snapshotEntriesMin) {
         schedule.faults().stream()
                 .filter(fault -> fault.kind() == FaultKind.DRIFT)
                 .forEach(fault -> etcd.oracle.allowDrift(fault.number()));
         Faults faults = schedule.applyTo(cluster);
         etcd.start(options -> options.requestTimeout(Duration.ofMillis(random.nextInt(500, 3_000)))
-                .snapshotEvery(64L << random.nextInt(3), 64 << 20, Duration.ofHours(1))
+                .snapshotEvery(snapshotEntriesMin << random.nextInt(3), 64 << 20, Duration.ofHours(1))
                 .trailingEntries(random.nextBoolean() ? 0 : random.nextInt(30)));
         Load load = new Load(etcd);
         load.start(FAULTY);

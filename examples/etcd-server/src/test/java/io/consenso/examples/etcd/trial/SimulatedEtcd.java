@@ -91,6 +91,7 @@ public final class SimulatedEtcd implements AutoCloseable {
         return new ReplicaListener() {
             @Override
             public void onSnapshot(SnapshotMeta snapshot, boolean installed) {
+                findings.countIf(true, Case.SNAPSHOT);
                 findings.countIf(
                         installed
                                 && server(peer)
