@@ -107,9 +107,9 @@ public final class UserData {
     }
 
     private static String withCode(ConsensusException.Rejected rejected) {
-        return rejected.code().isEmpty()
-                ? HIDDEN
-                : new ConsensusException.Rejected(rejected.code().get(), HIDDEN).getMessage();
+        return rejected.code()
+                .map(code -> String.valueOf(new ConsensusException.Rejected(code, HIDDEN).getMessage()))
+                .orElse(HIDDEN);
     }
 
     /** The message of an exception often repeats its cause, in one of three forms. */
