@@ -305,7 +305,8 @@ class BlockingCallbackTest {
         log.isRefused = _ -> true;
         log.run(() -> client.leaderLatch("boss").campaign());
         log.runLeases(3);
-        assertThat(logged("has lost 'two\\nlines'")).hasSize(1);
+        assertThat(logged("has lost all its grants")).hasSize(1);
+        assertThat(logged("lines")).as("the name of a lock is data").isEmpty();
         assertThat(logged("no lock or role can be granted")).hasSize(1);
         assertThat(client.health().problem().orElseThrow()).contains("refused by the test");
         assertThat(client.health().isLive()).isTrue();
