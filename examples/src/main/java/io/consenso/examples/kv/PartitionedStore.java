@@ -3,7 +3,6 @@
 package io.consenso.examples.kv;
 
 import io.consenso.Addresses;
-import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.autopilot.AutopilotOptions;
@@ -18,21 +17,18 @@ import io.consenso.examples.kv.internal.cluster.LocalCopies;
 import io.consenso.examples.kv.internal.cluster.Slots;
 import io.consenso.examples.kv.internal.server.ClientMemory;
 import io.consenso.examples.kv.internal.server.RespServer;
-import io.consenso.examples.kv.internal.store.KvCommand;
-import io.consenso.examples.kv.internal.store.KvCommand.Op;
+import io.consenso.examples.kv.internal.store.ExpiryTicker;
 import io.consenso.examples.kv.internal.store.SnapshotRoom;
 import io.consenso.micrometer.PartitionMetrics;
 import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaListener;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +41,6 @@ import org.slf4j.Logger;
 final class PartitionedStore {
     private static final Logger LOG = ForeignText.logger(PartitionedStore.class);
     private static final long PERIOD_MILLIS = 20;
-    private static final Bytes TICK = new KvCommand(Op.TICK).encode();
 
     private final KvNode.Settings settings;
     private final LocalCopies copies;
@@ -53,9 +48,6 @@ final class PartitionedStore {
     private final Partitions partitions;
     private final AtomicReference<Optional<Throwable>> lastHalt;
     private final AtomicBoolean isEnding = new AtomicBoolean();
-
-    /** The last empty command of each partition. Only the timer uses it. */
-    private final Map<Integer, CompletableFuture<Bytes>> ticks = new HashMap<>();
 
     private boolean isWarm;
 
@@ -132,13 +124,7 @@ final class PartitionedStore {
         try {
             bus.tick(() -> partitions.replicas().keySet());
             warmUp();
-            // Log time advances only with commands.
-            ticks.values().removeIf(CompletableFuture::isDone);
-            copies.forEachExpired(System.currentTimeMillis(), partition -> {
-                if (!ticks.containsKey(partition)) {
-                    ticks.put(partition, partitions.partition(partition).propose(TICK));
-                }
-            });
+            copies.expireKeys(partitions::partition);
         } catch (RuntimeException e) {
             // The executor would end the timer silently.
             LOG.error("the timer has failed, and tries again", e);
@@ -150,7 +136,7 @@ final class PartitionedStore {
         if (!isWarm) {
             copies.held().stream().findFirst().ifPresent(partition -> {
                 isWarm = true;
-                ticks.put(partition, partitions.partition(partition).propose(TICK));
+                var _ = partitions.partition(partition).propose(ExpiryTicker.TICK);
             });
         }
     }

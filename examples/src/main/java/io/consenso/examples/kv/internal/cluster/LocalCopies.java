@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv.internal.cluster;
 
+import io.consenso.GroupCalls;
 import io.consenso.Role;
+import io.consenso.examples.kv.internal.store.ExpiryTicker;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.StoreGauges;
 import io.consenso.examples.kv.internal.store.Usage;
@@ -11,13 +13,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The stores of the partitions on this node: which of them lead, and how much memory they take together. Thread-safe. */
 public final class LocalCopies {
     private final Map<Integer, StoreGauges> stores = new ConcurrentHashMap<>();
+    private final Map<Integer, ExpiryTicker> tickers = new ConcurrentHashMap<>();
     private final Map<Integer, Long> led = new ConcurrentHashMap<>();
     private final AtomicBoolean hasChanged = new AtomicBoolean();
     private volatile long bytesMax;
@@ -31,6 +34,7 @@ public final class LocalCopies {
 
     public void add(int partition, StoreGauges store) {
         stores.put(partition, store);
+        tickers.put(partition, new ExpiryTicker(store));
         hasChanged.set(true);
     }
 
@@ -45,6 +49,7 @@ public final class LocalCopies {
 
     public void remove(int partition) {
         stores.remove(partition);
+        tickers.remove(partition);
         hasChanged.set(true);
     }
 
@@ -62,13 +67,13 @@ public final class LocalCopies {
         return hasChanged.getAndSet(false);
     }
 
-    /** Passes each partition to the action that this node leads, and in which a key is due. */
-    public void forEachExpired(long nowMillis, IntConsumer action) {
-        stores.forEach((partition, store) -> {
-            if (store.nextExpiryMillis() <= nowMillis && led.containsKey(partition)) {
-                action.accept(partition);
-            }
-        });
+    /** Polls the {@link ExpiryTicker} of each store. Only one thread may call it. */
+    public void expireKeys(IntFunction<GroupCalls> partitions) {
+        tickers.forEach((partition, ticker) -> ticker.poll(
+                System.nanoTime(),
+                System.currentTimeMillis(),
+                () -> led.containsKey(partition),
+                tick -> partitions.apply(partition).propose(tick)));
     }
 
     /** Returns a length that no value of the partition exceeds. */
