@@ -57,6 +57,7 @@ scenario() {
 scenario both  upgrade-group            300 -       'last release with one group'
 scenario raft  upgrade-partitions       480 -       'last release with partitions'
 scenario both  upgrade-keys             180 cc      'last release with idempotency keys'
+scenario raft  upgrade-secret           180 cc      'last release to a secret'
 scenario none  smoke-kills              180 openssl 'leader and followers in turn'
 scenario none  smoke-recovery           180 -       'recovery through snapshot'
 scenario none  smoke-power              180 cc      'after the first start'

@@ -187,7 +187,7 @@ class SecretTest {
 
         restart(A, true);
         PeerId anonymous = idAtMember(plain);
-        awaitAdvice(A, "it has them with b, c and 1 client;");
+        awaitAdvice(A, "it has 2 with members (b, c) and 1 with clients");
         // It keeps the rights that it had, and gains no access to groups that serve only administrators.
         assertThat(cluster.get(A).mayAdminister(anonymous)).isTrue();
         assertThat(cluster.get(A).isAdministrator(anonymous)).isFalse();

@@ -23,6 +23,7 @@ import io.consenso.tests.processes.kv.RecoveryScenario;
 import io.consenso.tests.processes.kv.SlowLinkScenario;
 import io.consenso.tests.processes.kv.SmallVolumeScenario;
 import io.consenso.tests.processes.kv.UpgradeScenario;
+import io.consenso.tests.processes.ledger.ClosingScenario;
 import io.consenso.tests.processes.ledger.LedgerKillScenario;
 import io.consenso.tests.processes.ledger.LedgerMembersScenario;
 import io.consenso.tests.processes.ledger.LedgerPowerScenario;
@@ -121,6 +122,7 @@ public final class Smoke implements Callable<Integer> {
                 new LedgerKillScenario(),
                 new LedgerRetryScenario(),
                 new LedgerUpgradeScenario(),
+                new ClosingScenario(),
                 new LedgerMembersScenario(),
                 new LedgerPowerScenario(false),
                 new LedgerPowerScenario(true),

@@ -5,6 +5,7 @@ package io.consenso.transport.netty.internal.connection;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tells the operator that a node accepts connections without TLS, and which ones it still has. */
@@ -26,16 +27,15 @@ public final class PlainConnections {
         List<String> members = plain(endpoint.links().values().stream())
                 .map(link -> link.peer().value())
                 .sorted()
-                .limit(NAMED_MAX)
                 .toList();
         long clients = plain(endpoint.clients().values().stream()).count();
         if (members.isEmpty() && clients == 0) {
             return Optional.of(open + "it has none now, so remove the setting insecure");
         }
-        String users = (members.isEmpty() ? "no member" : String.join(", ", members)) + " and " + clients
-                + (clients == 1 ? " client" : " clients");
-        return Optional.of(
-                open + "it has them with " + users + "; give these a credential, and then remove the setting insecure");
+        String names =
+                members.isEmpty() ? "" : members.stream().limit(NAMED_MAX).collect(Collectors.joining(", ", " (", ")"));
+        return Optional.of(open + "it has " + members.size() + " with members" + names + " and " + clients
+                + " with clients, so give those a credential, and then remove the setting insecure");
     }
 
     private static Stream<Link> plain(Stream<Link> links) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Three processes of {@code examples/ledger} on simulated faulty disks, and a client of theirs. */
 final class LedgerNodes extends ProcessCluster<LocalProcess> {
@@ -61,10 +62,13 @@ final class LedgerNodes extends ProcessCluster<LocalProcess> {
         add(new LocalProcess(id, command, log(id))).start();
     }
 
-    /** Stops a founder, and starts it with the current build, on a disk without faults. */
-    void upgrade(String id) throws Exception {
+    /** Stops a founder, and starts it with the current build and these further flags, on a disk without faults. */
+    void upgrade(String id, String... flags) throws Exception {
         process(id).stop();
-        create(id, "--peers=" + peers(this::address));
+        create(
+                id,
+                Stream.concat(Stream.of("--peers=" + peers(this::address)), Stream.of(flags))
+                        .toArray(String[]::new));
         process(id).start();
     }
 
@@ -157,10 +161,17 @@ final class LedgerNodes extends ProcessCluster<LocalProcess> {
         StateCheck.requireEqualStates(this, admin);
     }
 
-    @Override
-    public void close() throws IOException {
+    /** Closes {@link #client} and its connections. */
+    void disconnect() {
         try (transport) {
             client.close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            disconnect();
         } finally {
             super.close();
         }
