@@ -83,17 +83,13 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
 
     @Override
     protected Answer answer(Lookup lookup, TableView view) {
-        return switch (lookup) {
-            case Statement(String account, long beforeNumber, int limit) -> {
-                var range = BOOKINGS.prefix(account + "/").until(key(account, beforeNumber));
-                var rows = view.scan(range.descending()).map(Entry::getValue).limit(Math.min(limit, 1000));
-                yield new Answer(balance(view, account), rows.toList());
-            }
-            case Total() -> {
-                var balances = view.streaming().scan(ACCOUNTS.all()).map(Entry::getValue);
-                yield new Answer(balances.reduce(0L, Math::addExact), List.of());
-            }
-        };
+        if (lookup instanceof Statement(String account, long beforeNumber, int limit)) {
+            var range = BOOKINGS.prefix(account + "/").until(key(account, beforeNumber));
+            var rows = view.scan(range.descending()).map(Entry::getValue).limit(Math.min(limit, 1000));
+            return new Answer(balance(view, account), rows.toList());
+        }
+        long total = view.streaming().scan(ACCOUNTS.all()).map(Entry::getValue).reduce(0L, Math::addExact);
+        return new Answer(total, List.of());
     }
 
     private static Answer book(Transfer transfer, Tables tables, CommandContext<?, Booking> context) {
