@@ -45,7 +45,7 @@ application:
   # The names that the program gives to its cluster and its group.
   cluster: kv
   group: kv
-  # The first arguments. templates/statefulset.yaml adds those that every application gets.
+  # The first arguments. templates/statefulset.yaml adds those that every application gets, and a password for --resp.
   args: [node, "--resp=0.0.0.0:6379"]
   # The port of the service RELEASE-client. The members use 7000, and health and metrics 8080.
   clientPort: 6379
@@ -69,9 +69,22 @@ storage:
   # Empty for the default class.
   className: ""
 
-# Mutual TLS between the members and for the command consenso. Turn it on or off only while the group is stopped.
+# A Secret of your own, with the secret of the cluster under the key "secret", and the Redis password under "password".
+# If this is empty, the chart generates RELEASE-secret, and never changes or deletes it. Tools that only render the chart,
+# such as helm template and Argo CD, need a name here.
+existingSecret: ""
+
+# Whether a port also serves programs without a credential, which can then read and change all data. A group of
+# release 0.8 needs these for one rollout.
+insecure:
+  # The port 7000, for members, remote clients and the command consenso.
+  transport: false
+  # The port of --resp.
+  redis: false
+
+# Certificates from your own authority, in place of the secret of the cluster.
 tls:
-  # A secret with ca.crt, tls.crt and tls.key. Empty for no TLS. The certificate needs the URIs consenso:admin and
+  # A secret with ca.crt, tls.crt and tls.key. The certificate needs the URIs consenso:admin and
   # consenso:member:RELEASE-0 to consenso:member:RELEASE-8, or with partitions one for each pod.
   secret: ""
   # With a name, cert-manager writes and renews that secret. An external issuer also needs its group and its kind.

@@ -48,6 +48,35 @@ java --enable-native-access=ALL-UNNAMED -XX:SharedArchiveFile=/app/app.jsa -XX:T
 {{ include "consenso.isOn" (list "founding" .Values.founding) }}
 {{- end }}
 
+{{/* Takes the arguments of a member. Gives "true" if it has a port for Redis clients. */}}
+{{- define "consenso.servesRedis" -}}
+{{ if regexMatch "(^| )--resp[= ]" (join " " .) }}true{{ end }}
+{{- end }}
+
+{{/* Gives the protection of the members as JSON. The credential of the transport is "tls" or "secret". */}}
+{{- define "consenso.access" -}}
+{{- $insecure := .Values.insecure | default dict }}
+{{- $servesRedis := concat .Values.application.args (.Values.extraArgs | default list) | include "consenso.servesRedis" | eq "true" }}
+{{- dict
+  "credential" (empty .Values.tls.secret | ternary "secret" "tls")
+  "hasPassword" $servesRedis
+  "insecureTransport" (dig "transport" false $insecure | list "insecure.transport" | include "consenso.isOn" | eq "true")
+  "insecureRedis" (dig "redis" false $insecure | list "insecure.redis" | include "consenso.isOn" | eq "true" | and $servesRedis)
+  | toJson }}
+{{- end }}
+
+{{/* Gives the name of the Secret with the keys secret and password, or nothing if the members need neither. */}}
+{{- define "consenso.secretName" -}}
+{{- $access := include "consenso.access" . | fromJson }}
+{{- if or (eq $access.credential "secret") $access.hasPassword }}
+  {{- .Values.existingSecret | default (printf "%s-secret" .Release.Name) }}
+{{- end }}
+{{- end }}
+
+{{- define "consenso.image" -}}
+{{ .Values.image.repository }}:{{ .Values.image.tag }}
+{{- end }}
+
 {{/* Gives "true" if Helm prints the output of a hook. */}}
 {{- define "consenso.printsHooks" -}}
 {{ if semverCompare ">=3.18.0-0" .Capabilities.HelmVersion.Version }}true{{ end }}
@@ -88,7 +117,7 @@ tolerations: {{ toJson . }}
 
 {{/* The fields that all containers share. */}}
 {{- define "consenso.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+image: "{{ include "consenso.image" . }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
@@ -103,6 +132,11 @@ securityContext:
 - {name: CONSENSO_GROUP, value: {{ .Values.application.group | quote }}}
 {{- if .Values.tls.secret }}
 - {name: CONSENSO_TLS, value: /tls}
+{{- else }}
+- {name: CONSENSO_SECRET_FILE, value: /secret/secret}
+{{- end }}
+{{- if (include "consenso.access" . | fromJson).insecureTransport }}
+- {name: CONSENSO_INSECURE, value: "true"}
 {{- end }}
 {{- end }}
 
@@ -112,11 +146,14 @@ securityContext:
 - {name: AWS_SECRET_ACCESS_KEY, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: AWS_SECRET_ACCESS_KEY}}}
 {{- end }}
 
-{{/* The JVM, RocksDB and Netty write to /tmp. The secret has no subPath, because it would not be updated then. */}}
+{{/* The JVM, RocksDB and Netty write to /tmp. The secrets have no subPath, because they would not be updated then. */}}
 {{- define "consenso.mounts" -}}
 - {name: tmp, mountPath: /tmp}
 {{- if .Values.tls.secret }}
 - {name: tls, mountPath: /tls, readOnly: true}
+{{- end }}
+{{- if include "consenso.secretName" . }}
+- {name: secret, mountPath: /secret, readOnly: true}
 {{- end }}
 {{- end }}
 
@@ -124,5 +161,8 @@ securityContext:
 - {name: tmp, emptyDir: {sizeLimit: 256Mi}}
 {{- with .Values.tls.secret }}
 - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+{{- end }}
+{{- with include "consenso.secretName" . }}
+- {name: secret, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
 {{- end }}
 {{- end }}

@@ -1,4 +1,5 @@
 {{- $partitions := include "consenso.partitions" . | fromJson -}}
+{{- $access := include "consenso.access" . | fromJson -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -82,6 +83,17 @@ spec:
             - --engine={{ .Values.engine | trim | lower }}
             {{- if .Values.tls.secret }}
             - --tls=/tls
+            {{- else }}
+            - --secret-file=/secret/secret
+            {{- end }}
+            {{- if $access.insecureTransport }}
+            - --insecure
+            {{- end }}
+            {{- if $access.hasPassword }}
+            - --resp-password-file=/secret/password
+            {{- end }}
+            {{- if $access.insecureRedis }}
+            - --resp-insecure
             {{- end }}
             {{- if not (include "consenso.founding" .) }}
             - --no-founding
