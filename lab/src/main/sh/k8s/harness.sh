@@ -50,6 +50,7 @@ follow_addresses() {
   done
 }
 
+# start_load FLAG...
 start_load() {
   local at
   at=$(printf "$app-%s.$app.$namespace.svc:7000," 0 1 2)
@@ -59,7 +60,7 @@ start_load() {
   follow_addresses < "$work/pods.pipe" &
   "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djdk.net.hosts.file="$work/hosts" \
     -cp "$root/lab/target/running.jar" io.consenso.tests.processes.availability.WriteLoad --example="$app" --at="${at%,}" \
-    --partitions="$partitions" --tls="$work/tls" < "$work/in.pipe" > "$work/out.pipe" 2> "$work/load.log" &
+    --partitions="$partitions" "$@" < "$work/in.pipe" > "$work/out.pipe" 2> "$work/load.log" &
   load_pid=$!
   exec 5> "$work/in.pipe" 6< "$work/out.pipe"
 }

@@ -7,7 +7,9 @@ redis() {
   address=$(awk -v name="${1%:*}" '$2 == name { print $1 }' "$work/hosts")
   [[ $address ]] || fail "a client is sent to $1, which is not the name of a pod" || return
   exec {socket}<> "/dev/tcp/$address/${1##*:}"
-  printf '%s\r\n' "$2" >&"$socket"
+  printf '%s\r\n' "AUTH $(< "$work/password")" "$2" >&"$socket"
+  read -r -t 30 reply <&"$socket"
+  [[ $reply == +OK* ]] || fail "AUTH replies $reply" || return
   read -r -t 30 reply <&"$socket"
   [[ $reply != '$'[0-9]* ]] || read -r -t 30 reply <&"$socket"
   exec {socket}>&-
