@@ -47,15 +47,20 @@ give() {
   kubectl exec -i outsider -- sh -c "cat > /tmp/$1"
 }
 
+# For 30 s after a rollout, the name server may give the former address of a pod, or none.
+first_address() {
+  kubectl get pod "$app-0" -o 'jsonpath={.status.podIP}'
+}
+
 outsider_consenso() {
   local cluster=${app/ledger/default}
-  kubectl exec outsider -- consenso "$@" --at="$app-0.$app.$namespace.svc:7000" --cluster="$cluster" --group="$app"
+  kubectl exec outsider -- consenso "$@" --at="$(first_address):7000" --cluster="$cluster" --group="$app"
 }
 
 outsider_redis() {
   echo greeting | give words
   kubectl exec outsider -- java -XX:SharedArchiveFile=/app/app.jsa -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
-    -cp /app/app.jar io.consenso.examples.kv.Kv load --file=/tmp/words --to="$app-0.$app.$namespace.svc:6379" "$@"
+    -cp /app/app.jar io.consenso.examples.kv.Kv load --file=/tmp/words --to="$(first_address):6379" "$@"
 }
 
 refuses_outsider() {
