@@ -42,6 +42,7 @@ final class FrequentFrames {
             case Message.AppendRejected _,
                     Message.ElectionRequest _,
                     Message.PreVoteReply _,
+                    Message.MissingEntries _,
                     Message.VoteReply _,
                     Message.TimeoutNow _,
                     Message.ReadIndexRefused _,

@@ -12,6 +12,7 @@ import io.consenso.raft.proto.AppendRejectedBody;
 import io.consenso.raft.proto.Header;
 import io.consenso.raft.proto.HeartbeatBody;
 import io.consenso.raft.proto.Position;
+import io.consenso.raft.proto.PreVoteReplyBody;
 import io.consenso.raft.proto.ReadIndexReplyBody;
 import io.consenso.raft.proto.SnapshotOfferBody;
 import io.consenso.spi.Entry;
@@ -53,8 +54,7 @@ final class HeaderReader {
                 new Message.SnapshotInstalled(
                         term, header.getSnapshotInstalled().getIndex());
             case REQUEST_PRE_VOTE -> new Message.RequestPreVote(term, position(header.getRequestPreVote()));
-            case PRE_VOTE_REPLY ->
-                new Message.PreVoteReply(term, header.getPreVoteReply().getGranted());
+            case PRE_VOTE_REPLY -> preVoteReply(term, header.getPreVoteReply());
             case REQUEST_VOTE -> new Message.RequestVote(term, position(header.getRequestVote()));
             case REQUEST_TRANSFER_VOTE ->
                 new Message.RequestTransferVote(term, position(header.getRequestTransferVote()));
@@ -63,6 +63,15 @@ final class HeaderReader {
             case TERM_NOTICE -> new Message.TermNotice(term);
             case BODY_NOT_SET -> throw new IllegalArgumentException("unknown type of message");
         };
+    }
+
+    private static Message preVoteReply(long term, PreVoteReplyBody body) {
+        if (!body.hasMissing()) {
+            return new Message.PreVoteReply(term, body.getGranted());
+        }
+        Message.Append missing = append(
+                term, body.getMissing(), Bytes.wrap(body.getMissingPayloads().toByteArray()));
+        return new Message.MissingEntries(term, missing.previous(), missing.entries());
     }
 
     private static Message rejected(long term, AppendRejectedBody body) {
@@ -77,7 +86,7 @@ final class HeaderReader {
         return new Message.ReadIndexReply(term, body.getRequest(), body.getIndex());
     }
 
-    private static Message append(long term, AppendHeader header, Bytes payloads) {
+    private static Message.Append append(long term, AppendHeader header, Bytes payloads) {
         LogPosition previous = position(header.getPrevious());
         int count = header.getEntryTermCount();
         require(

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
+import com.google.protobuf.ByteString;
 import io.consenso.LogPosition;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.MembershipCodec;
@@ -14,6 +15,7 @@ import io.consenso.raft.proto.Header;
 import io.consenso.raft.proto.HeartbeatBody;
 import io.consenso.raft.proto.HeartbeatReplyBody;
 import io.consenso.raft.proto.Position;
+import io.consenso.raft.proto.PreVoteReplyBody;
 import io.consenso.raft.proto.ReadIndexBody;
 import io.consenso.raft.proto.ReadIndexReplyBody;
 import io.consenso.raft.proto.RemovedBody;
@@ -22,6 +24,7 @@ import io.consenso.raft.proto.SnapshotOfferBody;
 import io.consenso.raft.proto.TermNoticeBody;
 import io.consenso.raft.proto.VoteReplyBody;
 import io.consenso.spi.Entry;
+import java.util.List;
 
 /** Encodes the header of a message. {@link HeaderReader} decodes it. */
 final class HeaderWriter {
@@ -30,7 +33,8 @@ final class HeaderWriter {
     static Header header(Message message) {
         Header.Builder header = Header.newBuilder().setTerm(message.term());
         switch (message) {
-            case Message.Append m -> header.setAppend(append(m));
+            case Message.Append m ->
+                header.setAppend(append(m.previous(), m.entries()).setCommit(m.commit()));
             case Message.AppendAccepted m ->
                 header.setAppendAccepted(AppendAcceptedBody.newBuilder().setMatch(m.match()));
             case Message.AppendRejected m ->
@@ -46,7 +50,8 @@ final class HeaderWriter {
                 header.setCommitNotice(CommitNoticeBody.newBuilder().setCommit(m.commit()));
             case Message.RequestPreVote m -> header.setRequestPreVote(position(m.last()));
             case Message.PreVoteReply m ->
-                header.setPreVoteReply(VoteReplyBody.newBuilder().setGranted(m.granted()));
+                header.setPreVoteReply(PreVoteReplyBody.newBuilder().setGranted(m.granted()));
+            case Message.MissingEntries m -> header.setPreVoteReply(refusal(m));
             case Message.RequestVote m -> header.setRequestVote(position(m.last()));
             case Message.RequestTransferVote m -> header.setRequestTransferVote(position(m.last()));
             case Message.VoteReply m ->
@@ -69,11 +74,18 @@ final class HeaderWriter {
         return header.build();
     }
 
-    private static AppendHeader.Builder append(Message.Append message) {
-        AppendHeader.Builder append = AppendHeader.newBuilder()
-                .setPrevious(position(message.previous()))
-                .setCommit(message.commit());
-        for (Entry entry : message.entries()) {
+    private static PreVoteReplyBody.Builder refusal(Message.MissingEntries message) {
+        List<ByteString> payloads = message.entries().stream()
+                .map(entry -> ByteString.copyFrom(entry.payload().toArray()))
+                .toList();
+        return PreVoteReplyBody.newBuilder()
+                .setMissing(append(message.previous(), message.entries()))
+                .setMissingPayloads(ByteString.copyFrom(payloads));
+    }
+
+    private static AppendHeader.Builder append(LogPosition previous, List<Entry> entries) {
+        AppendHeader.Builder append = AppendHeader.newBuilder().setPrevious(position(previous));
+        for (Entry entry : entries) {
             append.addEntryTerm(entry.epoch())
                     .addEntryKind(EntryReader.number(entry.kind()))
                     .addPayloadLength(entry.payload().length());

@@ -42,6 +42,30 @@ sealed interface Message {
         }
     }
 
+    /**
+     * Refuses a {@link RequestPreVote} because the candidate lacks these entries, none of which has commands. Only a
+     * witness sends it.
+     *
+     * @param previous the end of the candidate's log
+     * @param entries consecutive entries after {@code previous}
+     */
+    record MissingEntries(long term, LogPosition previous, List<Entry> entries) implements Message {
+        public MissingEntries {
+            requireNotNegative(term);
+            entries = List.copyOf(entries);
+            if (!mayCarry(entries)) {
+                throw new IllegalArgumentException("a witness passes on only no-ops and members, and at least one");
+            }
+        }
+
+        static boolean mayCarry(List<Entry> entries) {
+            return !entries.isEmpty()
+                    && entries.stream()
+                            .allMatch(
+                                    entry -> entry.kind() == Entry.Kind.NOOP || entry.kind() == Entry.Kind.MEMBERSHIP);
+        }
+    }
+
     /** Requests a vote in {@code term} (3.4). */
     record RequestVote(long term, LogPosition last) implements ElectionRequest {
         public RequestVote {

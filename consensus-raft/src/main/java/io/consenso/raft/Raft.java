@@ -91,13 +91,16 @@ public final class Raft {
 
         @Override
         public List<Entry> entries(Message message) {
-            return message instanceof Message.Append append ? append.entries() : List.of();
+            if (message instanceof Message.Append append) {
+                return append.entries();
+            }
+            return message instanceof Message.MissingEntries missing ? missing.entries() : List.of();
         }
 
         @Override
         public boolean countsInQuorum(Message message, Role role) {
             return switch (message) {
-                case Message.ToLeader _, Message.PreVoteReply _, Message.VoteReply _ -> true;
+                case Message.ToLeader _, Message.PreVoteReply _, Message.MissingEntries _, Message.VoteReply _ -> true;
                 case Message.FromLeader _,
                         Message.ElectionRequest _,
                         Message.ReadIndexRequest _,

@@ -117,6 +117,7 @@ final class RaftEngine implements Engine<Message> {
             case Message.FromLeader _, Message.ElectionRequest _, Message.ReadIndexRequest _ -> true;
             case Message.ToLeader _,
                     Message.PreVoteReply _,
+                    Message.MissingEntries _,
                     Message.VoteReply _,
                     Message.ReadIndexReply _,
                     Message.ReadIndexRefused _,
@@ -146,6 +147,7 @@ final class RaftEngine implements Engine<Message> {
                 role.onPreVoteReply(from, m);
                 countVotes();
             }
+            case Message.MissingEntries m -> onMissingEntries(m);
             case Message.ElectionRequest m -> voter.onRequestVote(from, m, role);
             case Message.TimeoutNow m -> onTimeoutNow(from, m);
             case Message.VoteReply m -> {
@@ -184,6 +186,21 @@ final class RaftEngine implements Engine<Message> {
                 && !state.isWitness(state.self())
                 && state.log().last().equals(request.last())) {
             become(Candidate.afterTransfer(state, from));
+        }
+    }
+
+    /**
+     * Extends the log by the entries of a witness, and starts a new pre-vote. The log is then a prefix of the witness's
+     * log, and so of a leader's log (3.5). Nothing is truncated, acknowledged or committed. The votes so far are dropped,
+     * because the entries may change the voters.
+     */
+    private void onMissingEntries(Message.MissingEntries missing) {
+        if (role instanceof Candidate candidate
+                && candidate.isPreVote()
+                && state.log().last().equals(missing.previous())) {
+            missing.entries().forEach(state::append);
+            become(state.memberships().mayCampaign() ? Candidate.preVote(state, false) : new Follower(state));
+            countVotes();
         }
     }
 

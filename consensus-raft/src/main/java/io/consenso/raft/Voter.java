@@ -4,6 +4,8 @@ package io.consenso.raft;
 
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
+import io.consenso.spi.Entry;
+import java.util.List;
 import java.util.Optional;
 
 /** Answers requests for votes and pre-votes. */
@@ -17,12 +19,27 @@ final class Voter {
     /** Grants a pre-vote if this replica has no live leader and the candidate's log is up to date (9.6). */
     void onRequestPreVote(PeerId from, Message.RequestPreVote request, RaftRole role) {
         boolean granted = !role.hasLiveLeader() && isUpToDate(request.last());
-        state.send(from, new Message.PreVoteReply(state.term(), granted));
+        List<Entry> next = granted || role.hasLiveLeader() ? List.of() : entriesOfWitnessAfter(request.last());
+        state.send(
+                from,
+                Message.MissingEntries.mayCarry(next)
+                        ? new Message.MissingEntries(state.term(), request.last(), next)
+                        : new Message.PreVoteReply(state.term(), granted));
         if (granted) {
             role.grantedPreVote(from, request);
         } else {
             role.refusedPreVote(from);
         }
+    }
+
+    /**
+     * Returns the next entries that a witness has beyond the end of a candidate's log. A voter with data can lead with
+     * its newer log itself. A witness cannot, so it passes the entries on if they have no commands.
+     */
+    private List<Entry> entriesOfWitnessAfter(LogPosition last) {
+        return state.memberships().isSelfWitness() && state.log().contains(last)
+                ? state.log().loadedFrom(last.index() + 1, state.options().entriesBytesMax())
+                : List.of();
     }
 
     /**

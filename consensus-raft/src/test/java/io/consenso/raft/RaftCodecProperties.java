@@ -98,7 +98,7 @@ class RaftCodecProperties {
         long term = number(random);
         long id = random.nextLong();
         long index = number(random);
-        return switch (random.nextInt(19)) {
+        return switch (random.nextInt(20)) {
             case 0 -> new Message.RequestPreVote(term, position(random));
             case 1 -> new Message.PreVoteReply(term, random.nextBoolean());
             case 2 -> new Message.RequestVote(term, position(random));
@@ -117,8 +117,20 @@ class RaftCodecProperties {
             case 15 -> new Message.TimeoutNow(term, position(random));
             case 16 -> new Message.RequestTransferVote(term, position(random));
             case 17 -> new Message.Removed(term, membership(random));
+            case 18 -> missingEntries(random);
             default -> new Message.TermNotice(term);
         };
+    }
+
+    private static Message missingEntries(SplittableRandom random) {
+        LogPosition previous = new LogPosition(random.nextLong() >>> 20, random.nextLong() >>> 20);
+        long term = previous.epoch() + 1;
+        return new Message.MissingEntries(
+                term,
+                previous,
+                List.of(
+                        new Entry(previous.index() + 1, term, Entry.Kind.NOOP, Bytes.EMPTY),
+                        new Entry(previous.index() + 2, term, Entry.Kind.MEMBERSHIP, Bytes.ofLong(random.nextLong()))));
     }
 
     private static Message append(SplittableRandom random) {

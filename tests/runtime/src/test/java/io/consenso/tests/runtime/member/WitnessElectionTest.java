@@ -122,4 +122,16 @@ class WitnessElectionTest extends ReplicaTest {
         loadLeader();
         assertThat(serves()).isTrue();
     }
+
+    @Test
+    void theLeaderFailsAfterItHasCommittedAChangeOnlyWithTheWitness() {
+        startLedByN1(3, WITNESS);
+        simulation.network().cut(N1, N2);
+        cluster.await(cluster.changeMembership(N1, members -> members.withLearner(N4, "n4")), SOON);
+        run(1_000);
+        cluster.crash(N1);
+        assertThat(serves()).isTrue();
+        assertThat(cluster.status(N2).membership().contains(N4)).isTrue();
+        assertThat(texts(N2)).containsExactly("first", "second", "last");
+    }
 }
