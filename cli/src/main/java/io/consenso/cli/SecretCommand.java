@@ -21,7 +21,7 @@ final class SecretCommand {
     record Result(String file) {}
 
     @NullUnmarked // picocli fills the fields
-    private abstract static class Writing extends PrintingCommand {
+    abstract static class Writing extends PrintingCommand {
         @Parameters(paramLabel = "FILE", description = "The new file. Only its owner may read it.")
         private Path file;
 

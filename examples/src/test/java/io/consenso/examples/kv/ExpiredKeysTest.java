@@ -119,7 +119,7 @@ class ExpiredKeysTest {
     }
 
     private KvCommand anyCommand(Random random) {
-        Bytes mode = new SetMode(Condition.values()[random.nextInt(4)], random.nextBoolean()).encode();
+        Bytes mode = new SetMode(List.of(Condition.values()).get(random.nextInt(4)), random.nextBoolean()).encode();
         String key = key(random);
         return switch (random.nextInt(18)) {
             case 0 -> command(Op.SET, key, value(random), mode, "7");

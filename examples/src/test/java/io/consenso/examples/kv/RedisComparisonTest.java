@@ -20,6 +20,7 @@ import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.runtime.ReplicaOptions;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -216,7 +217,7 @@ class RedisComparisonTest {
         int ours = LocalCluster.freePorts(1).getFirst();
         try (FakeReplica replica = new FakeReplica();
                 RespServer _ = RespServer.bind(
-                        new InetSocketAddress("127.0.0.1", ours),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), ours),
                         replica.backend(),
                         ReadMode.LINEARIZABLE,
                         ClientMemory.ofHeap(10),

@@ -23,10 +23,13 @@ class WitnessElectionTest extends ReplicaTest {
     private static final PeerId WITNESS = PeerId.of("n3");
     private static final PeerId N4 = PeerId.of("n4");
 
-    private static final UnaryOperator<Membership> BY_VOTER_WITH_DATA =
-            members -> members.withVoter(N4, "n4").without(WITNESS);
-    private static final UnaryOperator<Membership> BY_WITNESS =
-            members -> members.withWitness(N4, "n4").without(WITNESS);
+    private static Membership byVoterWithData(Membership members) {
+        return members.withVoter(N4, "n4").without(WITNESS);
+    }
+
+    private static Membership byWitness(Membership members) {
+        return members.withWitness(N4, "n4").without(WITNESS);
+    }
 
     /** Starts four replicas with n1 as their leader. Those that are not founders wait to join. */
     private void startLedByN1(int founders, PeerId... witnesses) {
@@ -91,19 +94,22 @@ class WitnessElectionTest extends ReplicaTest {
     @Test
     @Tag("slow")
     void anIdleLeaderIsCutOffWhileAVoterWithDataReplacesTheWitness() {
-        assertThat(stallsDuring(BY_VOTER_WITH_DATA, false, WITNESS)).isEmpty();
+        assertThat(stallsDuring(WitnessElectionTest::byVoterWithData, false, WITNESS))
+                .isEmpty();
     }
 
     @Test
     @Tag("slow")
     void aBusyLeaderIsCutOffWhileAVoterWithDataReplacesTheWitness() {
-        assertThat(stallsDuring(BY_VOTER_WITH_DATA, true, WITNESS)).isEmpty();
+        assertThat(stallsDuring(WitnessElectionTest::byVoterWithData, true, WITNESS))
+                .isEmpty();
     }
 
     @Test
     @Tag("slow")
     void aBusyLeaderIsCutOffWhileAWitnessReplacesTheWitness() {
-        assertThat(stallsDuring(BY_WITNESS, true, WITNESS, N4)).isEmpty();
+        assertThat(stallsDuring(WitnessElectionTest::byWitness, true, WITNESS, N4))
+                .isEmpty();
     }
 
     @Test
