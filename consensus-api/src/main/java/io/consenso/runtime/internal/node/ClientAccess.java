@@ -34,14 +34,17 @@ public final class ClientAccess {
     }
 
     /**
-     * Passes the frames of the clients of a group to its replica. Administrators are always served.
+     * Passes the frames of the clients of a group to its replica. The test of {@link #restrict} applies to
+     * administrators too, because it also stops a copy whose data is outdated.
      *
-     * @param servesClients whether other clients are served too, if they pass the test of {@link #restrict}
+     * @param servesClients whether clients are served that are no administrators
      */
     public void serve(String group, Transport.Receiver server, boolean servesClients) {
-        Predicate<PeerId> isServed = servesClients ? restrictions.get(group) : _ -> false;
-        Transport.Receiver receiver =
-                isServed == null ? server : new Restricted(server, isServed.or(transport::isAdministrator));
+        Predicate<PeerId> isServed = restrictions.get(group);
+        if (!servesClients) {
+            isServed = isServed == null ? transport::isAdministrator : isServed.and(transport::isAdministrator);
+        }
+        Transport.Receiver receiver = isServed == null ? server : new Restricted(server, isServed);
         transport.subscribe(Transport.FROM_CLIENT + group, receiver);
         servers.put(group, receiver);
     }

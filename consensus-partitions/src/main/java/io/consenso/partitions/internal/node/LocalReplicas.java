@@ -49,7 +49,7 @@ final class LocalReplicas {
     /** The halted replicas that wait for their restart. Closing one may block, so the lane that restarts it does that. */
     private final Map<Integer, HeldReplica> halted = new ConcurrentSkipListMap<>();
 
-    /** The nodes of this set. Without {@code servesClients}, they are the only clients. */
+    /** The nodes of this set. Without {@code servesClients}, only they and administrators are clients. */
     private final Set<PeerId> nodes = ConcurrentHashMap.newKeySet();
 
     private volatile Set<Integer> suspended = Set.of();
@@ -141,7 +141,9 @@ final class LocalReplicas {
                     mayFound,
                     () -> isSuspended(partition),
                     test -> access.restrictClients(group, test),
-                    client -> settings.replicas().servesClients() || nodes.contains(client));
+                    client -> settings.replicas().servesClients()
+                            || nodes.contains(client)
+                            || node.transport().isAdministrator(client));
         } finally {
             access.restrictClients(group, null);
         }

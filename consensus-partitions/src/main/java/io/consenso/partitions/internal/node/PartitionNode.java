@@ -26,6 +26,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
+import io.consenso.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -46,7 +47,7 @@ public final class PartitionNode {
     private static final long QUIET_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final String name;
-    private final boolean servesClients;
+
     private final String self;
     private final Host host;
     private final NodeAccess access;
@@ -75,7 +76,6 @@ public final class PartitionNode {
         host = node.host();
         access = new NodeAccess(node);
         // Only the directory can move copies away from full disks.
-        servesClients = settings.replicas().servesClients();
         access.exemptFromReserve(settings.group(Names.DIRECTORY));
         store = new LocalStore(settings, access, node.self());
         leaders = new LeaderLog(name);
@@ -118,8 +118,13 @@ public final class PartitionNode {
             // First the replicas: a node that answered before would seem to have no data.
             started.agent.start();
             started.channel.listenToNodes(started.new FromNodes());
-            if (started.servesClients || started.channel.transport().authenticates()) {
-                started.channel.listenToClients(started::onQuestion);
+            Transport transport = started.channel.transport();
+            if (settings.replicas().servesClients() || transport.authenticates()) {
+                started.channel.listenToClients((from, packet) -> {
+                    if (settings.replicas().servesClients() || transport.isAdministrator(from)) {
+                        started.onQuestion(from, packet);
+                    }
+                });
             }
         } catch (Throwable t) {
             started.end();
@@ -232,9 +237,7 @@ public final class PartitionNode {
 
     /** Takes the packets that a remote client may send. */
     private void onQuestion(PeerId from, Packet packet) {
-        if (!servesClients && !channel.transport().isAdministrator(from)) {
-            return;
-        }
+
         switch (packet.getContentCase()) {
             case LOOKUP -> lookups.onLookup(from, packet.getLookup());
             case PLACEMENT_QUERY -> lookups.onPlacementQuery(from, packet.getPlacementQuery());

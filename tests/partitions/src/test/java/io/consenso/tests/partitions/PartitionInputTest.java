@@ -12,6 +12,7 @@ import io.consenso.partitions.PartitionCalls;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.tests.runtime.fixture.PartitionedCluster;
 import io.consenso.tests.runtime.fixture.PartitionedTest;
 import io.consenso.tests.runtime.fixture.Tally;
 import java.io.IOException;
@@ -21,6 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionInputTest extends PartitionedTest {
     private void assertRefused(String message, int... nodes) {
@@ -115,9 +118,23 @@ class PartitionInputTest extends PartitionedTest {
     }
 
     @Test
-    @Tag("long")
-    void withoutServesClientsOnlyNodesMayCall() {
+    @Tag("slow")
+    void anAdministratorNeedsNoServesClients() {
         prepare(1);
+        cluster.options.servesClients(false);
+        cluster.transports = node -> PartitionedCluster.withAdministrators(node, _ -> true);
+        cluster.found(1, 2, 3);
+        assertThat(cluster.await(cluster.client(1).add(0))).isEqualTo(1);
+        assertThat(cluster.backup(0)).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void withoutServesClientsOnlyNodesMayCall(boolean authenticates) {
+        prepare(1);
+        cluster.transports =
+                node -> authenticates ? PartitionedCluster.withAdministrators(node, _ -> false) : node.transport();
         cluster.options.servesClients(false);
         cluster.found(1, 2, 3, 4);
         IntStream.rangeClosed(1, 4).forEach(node -> addToAll(cluster.member(node), node));

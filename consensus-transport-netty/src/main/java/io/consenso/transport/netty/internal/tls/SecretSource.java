@@ -27,7 +27,8 @@ public final class SecretSource implements TlsFiles.Source {
     public SecretSource(Path path, NettyOptions options) {
         this.path = path;
         isClient = options.isClient();
-        // A process with the secret could issue any certificate, so it gains nothing by being an administrator.
+        // A process with the secret could issue any certificate, so withholding the right to administer would protect
+        // nothing.
         uris = isClient ? List.of(Credentials.ADMIN) : List.of(Credentials.MEMBER + options.self(), Credentials.ADMIN);
     }
 
