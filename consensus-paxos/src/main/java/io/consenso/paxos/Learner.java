@@ -313,6 +313,11 @@ final class Learner {
     }
 
     void onLearnReply(PeerId from, LearnReply reply) {
+        boolean lacksCommands = reply.entries().stream().anyMatch(entry -> entry.kind() == Entry.Kind.OMITTED);
+        if (lacksCommands && state.isWitness(from) && !state.isWitness(state.self())) {
+            ignoreStateOfWitness(from);
+            return;
+        }
         if (reply.hasMore()) {
             heard(from, reply.chosen());
         } else {
@@ -332,7 +337,7 @@ final class Learner {
                 }
             }
         }
-        receivesNoCommands |= reply.entries().stream().anyMatch(entry -> entry.kind() == Entry.Kind.OMITTED);
+        receivesNoCommands |= lacksCommands;
         if (isPaced()) {
             pace.transferred(reply.entries());
         }
@@ -411,7 +416,19 @@ final class Learner {
         return fetch;
     }
 
+    /**
+     * A removed witness that has restarted no longer knows that it was one. It then offers its snapshot and its entries like
+     * a replica with data, although they lack the commands. Counts it as a peer that knows no further slot.
+     */
+    private void ignoreStateOfWitness(PeerId witness) {
+        answered(witness, state.chosen());
+    }
+
     void onSnapshotOffer(PeerId from, SnapshotOffer offer) {
+        if (state.isWitness(from)) {
+            ignoreStateOfWitness(from);
+            return;
+        }
         answered(from, offer.chosen());
         boolean isSource = fetch.isEmpty() || fetch.get().from().equals(from);
         if (isSource && offer.meta().index() > state.chosen()) {

@@ -201,7 +201,7 @@ final class MembershipProposer {
 
     /**
      * Returns whether the new voters can do without the old ones. Every election quorum must contain a voter that
-     * durably knows the slots up to {@code last}. A witness has no values to send, so it counts only in place of voters with
+     * durably knows the slots up to {@code last}. A witness has no commands to send, so it counts only in place of voters with
      * data that have failed, and not for all of them.
      */
     private boolean isKnownToNewVoters(long last) {

@@ -162,7 +162,7 @@ final class WitnessFeed {
 
     /**
      * Returns the last slot up to which the voters with data durably know the log to be chosen, except those that are
-     * late. If a witness knew more, a restarted replica would have to learn it, and the witness has no values to send.
+     * late. If a witness knew more, a restarted replica would have to learn it, and the witness has no commands to send.
      */
     long watermarkForWitnesses() {
         long watermark = isLate(state.self()) ? state.chosen() : state.durableChosen();

@@ -113,6 +113,31 @@ class WitnessElectionTest extends ReplicaTest {
     }
 
     @Test
+    void aReplicaThatReachesOnlyARemovedWitnessTakesNoStateFromIt() {
+
+        startLedByN1(3, WITNESS);
+        node(N2).kill();
+        proposeMany(N1, 5, "missed");
+        cluster.await(cluster.changeMembership(N1, WitnessElectionTest::byVoterWithData), SOON);
+        run(20_000);
+        cluster.await(cluster.checkpoint(WITNESS), SOON);
+        // After this restart, it no longer knows that it was a witness.
+        node(WITNESS).kill();
+        node(WITNESS).restart();
+        run(2_000);
+        simulation.network().cut(N2, N1);
+        simulation.network().cut(N2, N4);
+        node(N2).restart();
+        run(20_000);
+
+        simulation.network().heal();
+        run(20_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(texts(N2)).isEqualTo(texts(N1));
+    }
+
+    @Test
     void aLeaderOfFourVotersReachesOnlyTheWitness() {
         startLedByN1(4, WITNESS);
         cutLeaderFromAllButTheWitness();
