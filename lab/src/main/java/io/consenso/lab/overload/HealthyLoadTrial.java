@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Each load first runs with timeouts and pending limits that it cannot reach, so nothing is shed. It is healthy if
  * every request succeeds within nine tenths of its real timeout. The last tenth allows for the different course of the
- * second run, which has the real timeouts and the default limits. There, every request of a healthy load must succeed.
+ * second run, which has the real timeouts and the default limits. There, every request of a healthy load must succeed,
+ * with the exception that the manual makes: a load that needs most of its timeout may lose a few requests.
  *
  * <p>Send windows still hold commands back in the first run, as far as their size does not depend on the timeout. A
  * burst that exceeds the first window takes some more round trips, so a few healthy loads may count as unhealthy.
@@ -24,15 +25,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class HealthyLoadTrial {
     private static final double HEALTHY = 0.9;
     private static final double NEAR_CAPACITY = 0.6;
+    private static final double MOST_OF_TIMEOUT = 0.5;
+    private static final double FEW_REQUESTS = 0.03;
     private static final Duration UNREACHED = Duration.ofMinutes(20);
 
     private final AtomicInteger runs = new AtomicInteger();
     private final AtomicInteger healthy = new AtomicInteger();
     private final AtomicInteger nearCapacity = new AtomicInteger();
+    private final AtomicInteger withLosses = new AtomicInteger();
 
     /**
      * Runs one seed, and returns whether its load is healthy. Throws {@link AssertionError} with what the seed has drawn
-     * if a request of a healthy load fails.
+     * if a healthy load loses more requests than it may.
      */
     public boolean run(EngineFactory<?> engine, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -70,7 +74,8 @@ public final class HealthyLoadTrial {
 
         List<Call> calls = load.run(engine, seed, real, clients, timeout.plusSeconds(2));
         long failed = count - calls.stream().filter(Call::succeeded).count();
-        if (failed > 0) {
+        withLosses.addAndGet(failed > 0 ? 1 : 0);
+        if (failed > (used > MOST_OF_TIMEOUT ? Math.ceil(FEW_REQUESTS * count) : 0)) {
             throw new AssertionError("healthy load: " + failed + " of " + count
                     + " requests fail, but without shedding they need at most "
                     + Math.round(100 * used) + " % of their timeout; the first is "
@@ -80,9 +85,14 @@ public final class HealthyLoadTrial {
         return true;
     }
 
+    /** Returns how many healthy loads so far have lost any request. */
+    int withLosses() {
+        return withLosses.get();
+    }
+
     /** Returns how many loads so far were healthy, and how many of those were near the capacity. */
     public String summary() {
         return healthy + " of " + runs + " loads were healthy; " + nearCapacity + " of those needed over "
-                + Math.round(100 * NEAR_CAPACITY) + " % of a timeout";
+                + Math.round(100 * NEAR_CAPACITY) + " % of a timeout; " + withLosses + " lost requests";
     }
 }

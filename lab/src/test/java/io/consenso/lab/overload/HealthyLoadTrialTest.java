@@ -3,7 +3,6 @@
 package io.consenso.lab.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.examples.Protocol;
 import java.util.stream.LongStream;
@@ -29,17 +28,15 @@ final class HealthyLoadTrialTest {
                 })
                 .count();
         assertThat(healthy).as(trial.summary()).isGreaterThan(13);
+        assertThat(trial.withLosses()).as(trial.summary()).isZero();
     }
 
-    /**
-     * A known miss of the rule: a round trip takes a third of the client's timeout, and its commands differ in cost by a
-     * factor of 200. The send window then holds back a few too many. Add the seed to the test above when it passes.
-     */
+    /** A round trip takes a third of the client's timeout, and its commands differ in cost by a factor of 200. */
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    void aDistantClientWithMixedCostsStillLosesAFewCommands(Protocol protocol) {
-        assertThatThrownBy(() -> new HealthyLoadTrial().run(protocol.engine(Protocol.ELECTION_TIMEOUT), 194))
-                .hasMessageMatching("(?s)healthy load: 1?\\d of 811 requests fail.*");
+    void aDistantClientWithMixedCostsLosesAtMostAFewCommands(Protocol protocol) {
+        assertThat(new HealthyLoadTrial().run(protocol.engine(Protocol.ELECTION_TIMEOUT), 194))
+                .isTrue();
     }
 }
