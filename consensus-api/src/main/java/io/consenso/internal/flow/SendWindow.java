@@ -156,7 +156,7 @@ final class SendWindow {
         long slackNanos = Math.min(leftNanos, oldestLeftNanos) - (long) nanosOfOthers() - timeoutNanos / 10;
         // A larger window shortens only the wait for other senders, and for the commits that their work does not cover.
         // One quick answer does not show that they have left: all windows shrink together before the deadlines. If each
-        // sender then filled the gap, they would log more than a timeout of work.
+        // sender then enlarged its window to cover the commits, they would log more than a timeout of work.
         long uncoveredNanos = nowNanos < sharedUntilNanos ? 0 : Math.max(0, 12 * commitNanos - (long) nanosOfOthers());
         long usefulNanos = Math.max(0, Math.min(slackNanos, uncoveredNanos + (long) nanosOfOthers() / 8));
         long steady = 1 + (workNanos + Math.min(2 * waitedNanos, usefulNanos)) / Math.max(1, applyNanos);

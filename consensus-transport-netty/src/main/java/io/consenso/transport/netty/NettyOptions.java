@@ -24,6 +24,7 @@ public final class NettyOptions {
     private static final int MIB = 1 << 20;
 
     private static final String SECRET_VARIABLE = "CONSENSO_SECRET_FILE";
+    private static final String INSECURE_VARIABLE = "CONSENSO_INSECURE";
 
     private final Builder set;
 
@@ -234,7 +235,7 @@ public final class NettyOptions {
         private Optional<Path> secretFile = Optional.ofNullable(System.getenv(SECRET_VARIABLE))
                 .filter(name -> !name.isBlank())
                 .map(Path::of);
-        private boolean insecure;
+        private boolean insecure = Boolean.parseBoolean(System.getenv(INSECURE_VARIABLE));
         private Optional<TlsOptions> tls = Optional.empty();
         private Optional<Callable<TlsKeys>> tlsKeys = Optional.empty();
         private Optional<Supplier<char[]>> tlsPassword = Optional.empty();
@@ -346,7 +347,8 @@ public final class NettyOptions {
         /**
          * Sets whether connections without TLS are allowed beyond loopback. Any program that reaches a node can then read
          * and change all groups. A transport that also has a credential prefers TLS, and accepts and makes both kinds of
-         * connection, so that a running cluster can turn TLS on one node at a time. Default: false.
+         * connection, so that a running cluster can turn TLS on one node at a time. Default: whether the environment
+         * variable {@code CONSENSO_INSECURE} is {@code true}.
          */
         public Builder insecure(boolean allowsPlain) {
             insecure = allowsPlain;

@@ -121,6 +121,19 @@ class SecretTest {
     }
 
     @Test
+    @Tag("process")
+    void aDamagedFileShowsInTheAdviceUntilItIsCorrected() throws IOException {
+        start(A, secret, false);
+        String intact = Files.readString(secret);
+
+        Files.writeString(secret, intact.strip() + Files.readString(other));
+        awaitAdvice(A, "line 1 is damaged");
+        Files.writeString(secret, intact);
+
+        Await.sure("no advice", () -> cluster.get(A).advice().isEmpty());
+    }
+
+    @Test
     void theSecretAdministersAndAClientKeyDoesNot() throws IOException {
         NettyTransport member = start(A, secret, false);
 

@@ -126,7 +126,6 @@ public final class SnapshotServer {
     /**
      * Takes a snapshot for a backup, and keeps it as if the client had requested its first chunk. Under load, the next
      * snapshot may be due at once, and would replace this one before that request arrives. Any thread.
-     *
      */
     public CompletableFuture<ClientReply.Builder> takeFor(
             PeerId client, Supplier<CompletableFuture<ClientReply.Builder>> take) {

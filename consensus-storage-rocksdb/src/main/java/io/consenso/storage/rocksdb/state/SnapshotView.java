@@ -88,7 +88,7 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
         this.isStreaming = isStreaming;
     }
 
-    /** The view of a wrapper may read the shared view directly, on the thread of its query. */
+    /** Returns the query that owns this view. A view that several queries share has no owner, so the query of this thread counts. */
     private @Nullable RunningQuery runningQuery() {
         return owner == null ? RunningQuery.current() : owner;
     }

@@ -60,7 +60,9 @@ final class LoopbackRule {
                         + " 2. Name that file in "
                 : ". 1. Create one for the cluster with 'consenso secret create FILE'."
                         + " 2. Copy it to each node, and name it in ";
-        return Optional.of(problem + steps + "CONSENSO_SECRET_FILE or the setting secretFile." + OTHER_WAYS);
+        String upgrade =
+                options.isClient() ? "" : " If other nodes still run without it, also set insecure until all have it.";
+        return Optional.of(problem + steps + "CONSENSO_SECRET_FILE or the setting secretFile." + upgrade + OTHER_WAYS);
     }
 
     private static void require(Optional<String> refusal) throws IOException {

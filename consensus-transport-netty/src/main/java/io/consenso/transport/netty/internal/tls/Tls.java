@@ -56,6 +56,9 @@ public final class Tls {
 
     private volatile Optional<String> problem = Optional.empty();
 
+    /** Why the last reload has failed. The process would not start with these files. */
+    private volatile Optional<String> unusable = Optional.empty();
+
     public Tls(NettyOptions options, TlsFiles.Source source, RateLimitedLog log) throws IOException {
         Surroundings ofCaller = Surroundings.capture();
         NettyOptions.Builder surrounded = options.toBuilder();
@@ -109,12 +112,14 @@ public final class Tls {
                 choiceEnd = changed.choiceEnd();
                 log.reset(OWN_TOPIC);
             }
+            unusable = Optional.empty();
         } catch (IOException e) {
             // The warning names only the file that does not fit, because the path of the certificate cannot change.
             String inUse = files.own().map(own -> " in " + own.certificate()).orElse("");
-            log.warn(
-                    "tls",
-                    String.valueOf(e.getMessage()).replace(inUse, "") + "; the previous " + kind() + " stay in use");
+            String warning =
+                    String.valueOf(e.getMessage()).replace(inUse, "") + "; the previous " + kind() + " stay in use";
+            log.warn("tls", warning);
+            unusable = Optional.of(warning);
         }
         if (next != null) {
             choose(next, previous);
@@ -148,9 +153,9 @@ public final class Tls {
                 .map(fault -> "members may refuse the certificate in " + name + ": " + fault);
     }
 
-    /** Returns why a renewed certificate waits. */
+    /** Returns why changed files are not in use. */
     public Optional<String> problem() {
-        return problem;
+        return unusable.or(() -> problem);
     }
 
     private String kind() {
