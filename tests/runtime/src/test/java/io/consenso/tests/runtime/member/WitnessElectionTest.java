@@ -120,7 +120,8 @@ class WitnessElectionTest extends ReplicaTest {
         proposeMany(N1, 5, "missed");
         cluster.await(cluster.changeMembership(N1, WitnessElectionTest::byVoterWithData), SOON);
         run(20_000);
-        cluster.await(cluster.checkpoint(WITNESS), SOON);
+        checkpoint(WITNESS);
+        run(5_000);
         // After this restart, it no longer knows that it was a witness.
         node(WITNESS).kill();
         node(WITNESS).restart();
