@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.prefetch;
 
 import io.consenso.ForeignText;
+import io.consenso.UserData;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
@@ -129,9 +130,9 @@ final class HintLane {
         Running hint = running;
         if (hint != null && !hasLoggedHang && hangs(hint)) {
             hasLoggedHang = true;
-            var where = new Throwable(
-                    "the stack of the call, on thread " + hint.thread().getName());
-            where.setStackTrace(hint.thread().getStackTrace());
+            Throwable where = UserData.stack(
+                    "the stack of the call, on thread " + hint.thread().getName(),
+                    hint.thread().getStackTrace());
             LOG.warn("{}: {}. Further such calls are not logged", name, HANGS, where);
         }
         return isBusy && !hasLoggedHang;
