@@ -376,8 +376,8 @@ final class CoordinationClient implements MachineObserver {
                                 + " restart the process. Cause: " + UserData.reason(cause);
                 fault = Optional.of(problem);
                 LOG.error("{}", problem);
-UserData.log("a Coordination has ended", cause);
-monitor.forgetAll();
+                UserData.log("a Coordination has ended", cause);
+                monitor.forgetAll();
                 acquires.loseAll(cause);
                 watchers.ended(cause);
             }

@@ -67,7 +67,7 @@ final class MigrationCheck {
                     "The migration to version {} starts over with this build: {}",
                     layout.version(),
                     UserData.reason(e));
-UserData.log("The migration to version {} starts over", layout.version(), e);
+            UserData.log("The migration to version {} starts over", layout.version(), e);
             return remember(
                     isProgressChecked
                             ? builder(rowsMax).buildEmptyStart()

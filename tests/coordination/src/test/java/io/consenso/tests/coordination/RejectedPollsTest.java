@@ -104,7 +104,9 @@ class RejectedPollsTest {
         simulation.run(TIMEOUT.plus(SOON));
         assertThat(added).isCompletedExceptionally();
         assertThat(coordination.health().isLive()).isFalse();
-        assertThat(coordination.health().problem().orElseThrow()).contains("has ended", "Rejected").doesNotContain("no view today");
+        assertThat(coordination.health().problem().orElseThrow())
+                .contains("has ended", "Rejected")
+                .doesNotContain("no view today");
         int left = failuresLeft;
         assertThat((long) ALWAYS - left).as("one try in 20 ms").isLessThan(TIMEOUT.toMillis() / 20 + 5);
         simulation.run(TIMEOUT);
