@@ -51,12 +51,26 @@ final class ByteLimit {
         bytesMax = Math.max(BYTES_MIN, bytesMax / 2);
     }
 
-    /** Returns the room in the next batch. On a narrow path, short batches keep all links and disks busy at the same time. */
-    long room(long usedBytes, long commands, double stretch, boolean isCostHidden) {
+    /**
+     * Returns the room in the next batch.
+     *
+     * @param longBytes the part of the used bytes that is in one {@linkplain #isLong long} batch. That batch occupies one link
+     *     or disk after the other. If it used up the window, each of them would idle for the rest of its way.
+     */
+    long room(long usedBytes, long longBytes, double stretch, boolean isCostHidden) {
+        long countedBytes = isOverloaded ? usedBytes : usedBytes - longBytes;
+        return Math.min((long) ((double) bytesMax * stretch) - countedBytes, batchBytesMax(isCostHidden));
+    }
+
+    /** Returns whether a batch is far longer than its room, because it has a long command. */
+    boolean isLong(long batchBytes, boolean isCostHidden) {
+        return batchBytes > 2 * batchBytesMax(isCostHidden);
+    }
+
+    /** On a narrow path, short batches keep all links and disks busy at the same time. */
+    private long batchBytesMax(boolean isCostHidden) {
         boolean isNarrow = isOverloaded || (bytesMax < NARROW_BYTES && bytesMax != FIRST_BYTES);
-        // A single long command does not use up the first window.
-        long limit = commands == 1 && bytesMax == FIRST_BYTES ? NARROW_BYTES : bytesMax;
-        return Math.min((long) ((double) limit * stretch) - usedBytes, bytesMax / (isNarrow && !isCostHidden ? 8 : 2));
+        return bytesMax / (isNarrow && !isCostHidden ? 8 : 2);
     }
 
     /** An overdue answer shows a narrow link before there is a sample. */

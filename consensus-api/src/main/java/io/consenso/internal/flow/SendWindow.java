@@ -37,6 +37,10 @@ final class SendWindow {
     private long answeredCommands;
     private long answeredBytes;
 
+    // The length of the last long batch, and the total of the sent bytes after it.
+    private long longBatchBytes;
+    private long longBatchEndBytes;
+
     private long activeAtNanos;
     private long busySinceNanos;
     private long overloadedUntilNanos = Long.MIN_VALUE;
@@ -201,7 +205,8 @@ final class SendWindow {
         // late.
         long spareNanos = Math.max(0, leftNanos - last.nanos());
         double stretch = 1 + (double) Math.min(waitedNanos, spareNanos) / (double) (waitedNanos + leftNanos);
-        return byteLimit.room(sentBytes - answeredBytes, commands(), stretch, isCostHidden);
+        long longBytes = answeredBytes < longBatchEndBytes ? longBatchBytes : 0;
+        return byteLimit.room(sentBytes - answeredBytes, longBytes, stretch, isCostHidden);
     }
 
     /** Expired commands are not repeated. If they were lost, only the answer to a later one frees their places. */
@@ -220,6 +225,10 @@ final class SendWindow {
         busySinceNanos = isEmpty() ? nowNanos : busySinceNanos;
         sentCommands += commands;
         sentBytes += bytes;
+        if (byteLimit.isLong(bytes, isCostHidden)) {
+            longBatchBytes = bytes;
+            longBatchEndBytes = sentBytes;
+        }
         activeAtNanos = nowNanos;
         if (batches.size() == BATCHES_MAX) {
             // The totals of the new batch include it.

@@ -11,13 +11,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class HealthyLoadTrialTest {
-    /** The single seeds draw slow disks, slow syncs, a narrow link, and distant clients with short timeouts. */
+    /**
+     * The single seeds draw slow disks, slow syncs, a narrow link, distant clients with short timeouts, and commands that
+     * occupy a link for a tenth of the timeout.
+     */
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void mostLoadsAreHealthyAndNoneOfThoseIsRefused(Protocol protocol) {
         HealthyLoadTrial trial = new HealthyLoadTrial();
-        long healthy = LongStream.concat(LongStream.rangeClosed(1, 20), LongStream.of(85, 104, 171, 235, 250))
+        long healthy = LongStream.concat(LongStream.rangeClosed(1, 20), LongStream.of(85, 104, 171, 235, 250, 1082))
                 .filter(seed -> {
                     try {
                         return trial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed);
