@@ -37,6 +37,11 @@ public final class ClusterSecret {
         write(keyFile, SecretFile.newClientKeys(secretFile));
     }
 
+    /** Returns whether the text looks like a secret or a client key, so that a message must not quote it. */
+    public static boolean appearsIn(String text) {
+        return SecretFile.appearsIn(text);
+    }
+
     private static void write(Path file, String content) throws IOException {
         Files.writeString(OwnerFiles.createFile(file), content, WRITE, SYNC);
     }

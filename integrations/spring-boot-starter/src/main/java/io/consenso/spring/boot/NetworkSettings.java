@@ -3,11 +3,11 @@
 package io.consenso.spring.boot;
 
 import io.consenso.PathText;
+import io.consenso.transport.netty.ClusterSecret;
 import io.consenso.transport.netty.NettyOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.StringUtils;
@@ -19,8 +19,6 @@ record NetworkSettings(
         ObjectProvider<NettyOptionsCustomizer> customizers) {
     static final String SECRET_FILE = "consenso.secret-file";
     static final String BUNDLE = "consenso.tls.bundle";
-
-    private static final Pattern SECRET_ITSELF = Pattern.compile("consenso-(secret|client)-\\d+-\\p{XDigit}{16}");
 
     NettyOptions apply(NettyOptions.Builder network) {
         StartFailure.checking("consenso.cluster", network.cluster(properties.cluster())::build);
@@ -52,7 +50,7 @@ record NetworkSettings(
     private Optional<Path> secretFile() {
         String value = properties.secretFile();
         // This check comes first, because the other messages quote the value.
-        if (value != null && SECRET_ITSELF.matcher(value).find()) {
+        if (value != null && ClusterSecret.appearsIn(value)) {
             throw new StartFailure(
                     SECRET_FILE + " contains the secret or the client key itself.",
                     "Write it into a file, and set the property to the path of that file.");
@@ -81,8 +79,11 @@ record NetworkSettings(
         String steps = options.isClient()
                 ? "1. Issue a key with 'consenso secret client-key FILE --secret-file SECRET'.\n2. Copy the file here"
                 : "1. Create a secret with 'consenso secret create FILE'.\n2. Copy the file to each member";
+        String upgrade = options.isClient()
+                ? ""
+                : "If other members still run without it, also set consenso.insecure=true until all have it.\n";
         return "Beyond loopback, Consenso needs a credential:\n" + steps + ", and set " + SECRET_FILE
-                + " to its path.\n" + "For certificates of your own, set " + BUNDLE
+                + " to its path.\n" + upgrade + "For certificates of your own, set " + BUNDLE
                 + ". For no protection, set consenso.insecure=true.";
     }
 }

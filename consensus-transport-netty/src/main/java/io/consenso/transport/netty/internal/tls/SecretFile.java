@@ -37,7 +37,7 @@ public final class SecretFile {
     private static final String CLIENT_KEY = "consenso-client-1-";
     private static final Pattern SECRET_LINE = Pattern.compile(SECRET + "[0-9a-f]{64}-[0-9a-f]{8}");
     private static final Pattern CLIENT_KEY_LINE = Pattern.compile(CLIENT_KEY + "(?:(?:[0-9a-f]{2})++-){3}[0-9a-f]{8}");
-    private static final Pattern LINE_AS_NAME = Pattern.compile("consenso-(secret|client)-1-[0-9a-f]{16}");
+    private static final Pattern START_OF_LINE = Pattern.compile("consenso-(secret|client)-1-[0-9a-f]{16}");
     private static final int SECRET_BYTES = 32;
     private static final int LINES_MAX = 8;
     private static final HexFormat HEX = HexFormat.of();
@@ -58,8 +58,12 @@ public final class SecretFile {
                 .collect(Collectors.joining());
     }
 
+    public static boolean appearsIn(String text) {
+        return START_OF_LINE.matcher(text).find();
+    }
+
     static TlsFile read(Path path) throws IOException {
-        if (LINE_AS_NAME.matcher(path.toString()).find()) {
+        if (appearsIn(path.toString())) {
             throw new IOException("the setting for the secret file contains the secret or key itself;"
                     + " write that into a file, and give the name of the file");
         }

@@ -5,6 +5,7 @@ package io.consenso.examples.kv.internal.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.consenso.Bytes;
+import io.consenso.transport.netty.ClusterSecret;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ public final class Passwords {
                 throw new IllegalArgumentException("--resp-password-file: " + file
                         + " must have a password in each line, and at most " + FILE_BYTES_MAX + " bytes");
             }
-            if (passwords.stream().anyMatch(line -> line.matches("consenso-(secret|client)-.*"))) {
+            if (passwords.stream().anyMatch(ClusterSecret::appearsIn)) {
                 throw new IllegalArgumentException(
                         "--resp-password-file: " + file
                                 + " is a secret or a client key of the cluster. Redis clients send their password unencrypted, so create another file");
