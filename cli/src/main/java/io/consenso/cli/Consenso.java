@@ -86,7 +86,8 @@ public final class Consenso {
     }
 
     /**
-     * Runs a command for another program and returns the exit code. Reads no environment variables.
+     * Runs a command for another program and returns the exit code. Environment variables do not stand in for its options,
+     * except for those that every transport reads: {@code CONSENSO_SECRET_FILE} and {@code CONSENSO_INSECURE}.
      *
      * @param program the name at the beginning of an error message
      * @param args the command and its options, such as {@code verify} and {@code --data=/var/lib/kv}
