@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 final class Programs implements AutoCloseable {
     private final Path directory;
     private final List<LocalProcess> started = new ArrayList<>();
+    private List<String> prefix = List.of();
 
     Programs(Path directory) {
         this.directory = directory;
@@ -41,6 +42,29 @@ final class Programs implements AutoCloseable {
             command = new ArrayList<>(words.subList(0, 1));
         }
         command.addAll(words.subList(1, words.size()));
+        command.addAll(0, prefix);
+        return start(line, command);
+    }
+
+    /** Runs all later programs in a new network namespace, which has only loopback and this address. */
+    void isolate(String address) throws Exception {
+        requireInstalled("unshare");
+        requireInstalled("nsenter");
+        // The namespace lasts while cat waits for input.
+        String script = "ip link set lo up && ip address add $0/32 dev lo && echo isolated && exec cat";
+        LocalProcess holder = start("unshare", List.of("unshare", "-rn", "sh", "-c", script, address));
+        Polling.until(() -> !holder.isRunning() || output(holder).contains("isolated"));
+        assumeTrue(holder.isRunning() || System.getenv("CI") != null, "needs network namespaces, and the program ip");
+        assertThat(output(holder)).contains("isolated");
+        prefix = List.of(
+                "nsenter",
+                "-U",
+                "-n",
+                "--preserve-credentials",
+                "--target=" + holder.process().pid());
+    }
+
+    private LocalProcess start(String line, List<String> command) throws IOException {
         LocalProcess process = new LocalProcess(line, command, directory.resolve(started.size() + ".log"));
         started.add(process);
         process.start();

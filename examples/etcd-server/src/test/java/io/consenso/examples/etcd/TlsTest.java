@@ -36,6 +36,9 @@ class TlsTest {
     /** With a block of parameters in front of the key. */
     private static final String OPENSSL_EC = "ecparam -genkey -name prime256v1 -out %s";
 
+    /** Exists only in the network namespace of a test. */
+    private static final String ADDRESS = "10.77.0.1";
+
     private final List<Integer> ports = LocalCluster.freePorts(8);
 
     @TempDir
@@ -79,6 +82,36 @@ class TlsTest {
         } finally {
             anonymous.shutdownNow();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void beyondLoopbackNoStrangerGetsIn() throws Exception {
+        issue("m0", SEC_1, false);
+        issue("client", SEC_1, false);
+        run("openssl req -x509 -newkey rsa:2048 -noenc -keyout DIR/own.key -out DIR/own.crt -subj /CN=client");
+        run("consenso secret create DIR/secret");
+        programs.isolate(ADDRESS);
+        String node = "etcd --name=m0 --data-dir=DIR/m0 --listen-peer-urls=http://" + ADDRESS + ":2380";
+        String plain = "http://" + ADDRESS + ":2379";
+        String secure = "https://" + ADDRESS + ":2379";
+        String withSecret = node + " --secret-file=DIR/secret --listen-client-urls=";
+        String withTls = withSecret + secure + " --cert-file=DIR/m0.crt --key-file=DIR/m0.key";
+
+        assertThat(programs.fail(resolve(node))).contains("consenso secret create");
+        assertThat(programs.fail(resolve(withSecret + plain))).contains("clients need certificates");
+        assertThat(programs.fail(resolve(withTls))).contains("clients need certificates");
+
+        Programs.awaitOutput(programs.start(resolve(withTls + " --trusted-ca-file=DIR/ca.crt")), "m0: serves");
+        String trusting = "etcdctl --cacert=DIR/ca.crt --endpoints=" + secure;
+        String owner = trusting + " --command-timeout=60s --cert=DIR/client.crt --key=DIR/client.key";
+        run(owner + " put card 4111111111111111");
+        for (String stranger :
+                List.of("etcdctl --endpoints=" + plain, trusting, trusting + " --cert=DIR/own.crt --key=DIR/own.key")) {
+            assertThat(programs.fail(resolve(stranger + " --command-timeout=3s del card")))
+                    .contains("deadline exceeded");
+        }
+        assertThat(run(owner + " get card")).contains("4111111111111111");
     }
 
     @Test
@@ -134,7 +167,7 @@ class TlsTest {
         String file = "DIR/" + name;
         Files.writeString(
                 directory.resolve("names"),
-                "subjectAltName=IP:127.0.0.1" + (isMember ? ",URI:consenso:member:" + name : ""));
+                "subjectAltName=IP:127.0.0.1,IP:" + ADDRESS + (isMember ? ",URI:consenso:member:" + name : ""));
         run("openssl " + keyForm.formatted(file + ".key"));
         run("openssl req -new -key " + file + ".key -out DIR/request -subj /CN=" + name);
         run(
