@@ -3,7 +3,7 @@ consenso.replica.version: 3
 consenso.replica.command-bytes-max: 256KB # a job has the texts of three commands, and an event may have 1 MiB
 consenso.coordination.enabled: false
 server.address: 127.0.0.1 # the API has no authentication
-spring.http.client: {factory: jdk, connect-timeout: 5s, read-timeout: 5s, redirects: dont-follow}
+spring.http.clients: {imperative.factory: jdk, connect-timeout: 5s, read-timeout: 5s, redirects: dont-follow}
 spring.lifecycle.timeout-per-shutdown-phase: 3s # an open event stream delays a shutdown for this long
 management.endpoints.web.exposure.include: health, metrics
 ---

@@ -34,7 +34,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
-@Tag("long")
+@Tag("process")
 @Timeout(60)
 @InMemoryConsenso
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
@@ -58,7 +58,14 @@ class JobServiceTest {
                 if (status == 204) {
                     DELIVERED.add(job);
                 }
+                exchange.getResponseHeaders().add("Location", "/login");
                 exchange.sendResponseHeaders(status, -1);
+            }
+        });
+        webhook.createContext("/login", exchange -> {
+            try (exchange) {
+                DELIVERED.add("the redirect was followed");
+                exchange.sendResponseHeaders(204, -1);
             }
         });
         webhook.start();
@@ -152,7 +159,7 @@ class JobServiceTest {
         var events = request("/events").header("Last-Event-ID", EventPosition.FIRST.toString());
         try (var lines = HTTP.send(events.build(), BodyHandlers.ofLines()).body()) {
             assertThat(lines.filter(line -> line.startsWith("data:")).skip(2).findFirst())
-                    .contains("data:" + done);
+                    .contains("data: " + done);
         }
     }
 }
