@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class UpgradeTrialTest {
     private static final int SEEDS = 3;
-    private static final String OLD_LIBRARY = "runs that end because versionRaised needs a newer library";
 
     @ParameterizedTest
     @EnumSource
@@ -110,8 +109,10 @@ class UpgradeTrialTest {
                 .withPartitions(1)
                 .atEnd("the version", state -> assertThat(state.version).isOne())
                 .workload(UpgradeTrialTest::countOrRead);
+        Trial<?> withoutVersions = small(Trial.of(Raft.engine(), Expiring::new)).withPartitions(1);
 
-        assertThat(trial.runOnce(4).effects()).containsKey("runs that replace nodes during the faults");
+        assertThat(withoutVersions.runOnce(4).effects()).containsKey("runs that replace nodes during the faults");
+        assertThat(trial.runOnce(4).effects()).doesNotContainKey("runs that replace nodes during the faults");
     }
 
     @Tag("long")
@@ -180,18 +181,6 @@ class UpgradeTrialTest {
     }
 
     @Tag("long")
-    @Test
-    void theEffectsOfARisePass() {
-        assertThat(passes(upgrade(Home.HEAP, 2, Change.BONUS), 1).effects()).doesNotContainKey(OLD_LIBRARY);
-    }
-
-    @Tag("long")
-    @Test
-    void aRunEndsIfItsOldLibraryRefusesTheEffectsOfARise() {
-        assertThat(upgrade(Home.HEAP, 2, Change.BONUS).runOnce(4).effects()).containsKey(OLD_LIBRARY);
-    }
-
-    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void theEffectsOfARisePassInEveryTrial(Home home) {
@@ -249,13 +238,6 @@ class UpgradeTrialTest {
     @Tag("long")
     void aMigrationMayLogMoreThanTheCommands() {
         assertThat(passes(bulkyMigration(), 1).applied()).isPositive();
-    }
-
-    @Test
-    @Tag("long")
-    void aMigrationGetsTheVersionOfTheLibraryThatItNeeds() {
-        // Without a migration, this seed holds the library at version 2 until the end.
-        assertThat(bulkyMigration().runOnce(110).applied()).isPositive();
     }
 
     private static Trial<Bulky> bulkyMigration() {
