@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the leader to replace the storage of a member that has a new disk, as an operator does. It repeats a request that
  * has failed, and adds the member again if a leader has only removed it. It ends when the group counts the disk, when the
- * node gets yet another disk, or if the node was no member.
+ * node loses that disk too, or if the node was no member. An earlier disk that returns is treated like the new one.
  */
 final class DiskReplacement {
     private static final Duration INTERVAL = Duration.ofMillis(50);
 
     private final SimulatedCluster<?> cluster;
     private final PeerId peer;
-    private final long disk;
+    private final int losses;
     /** The members at the first request, which tell the address and the kind of the member. */
     private @Nullable Membership before;
 
@@ -29,12 +29,12 @@ final class DiskReplacement {
     DiskReplacement(SimulatedCluster<?> cluster, PeerId peer) {
         this.cluster = cluster;
         this.peer = peer;
-        disk = cluster.node(peer).disk().storageId();
+        losses = cluster.diskLosses(peer);
     }
 
     void begin() {
         cluster.simulation().after(INTERVAL, () -> {
-            if (cluster.node(peer).disk().storageId() == disk
+            if (cluster.diskLosses(peer) == losses
                     && cluster.leader().map(this::proceed).orElse(true)) {
                 begin();
             }

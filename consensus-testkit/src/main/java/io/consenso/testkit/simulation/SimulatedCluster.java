@@ -87,6 +87,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     private Function<PeerId, AutopilotOptions> autopilotOptions = _ -> AutopilotOptions.defaults();
     private boolean closesMachines;
     private Consumer<PeerId> diskReplaced = _ -> {};
+    private final Map<PeerId, Integer> diskLosses = new HashMap<>();
 
     private SimulatedCluster(
             Simulation simulation, String name, EngineFactory<?> engine, int size, Function<PeerId, S> newMachine) {
@@ -349,9 +350,14 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         SimulatedNode node = node(peer);
         node.crash();
         diskReplaced.accept(peer);
+        diskLosses.merge(peer, 1, Integer::sum);
         node.disk().wipe();
         programReplica(peer);
         node.restart();
+    }
+
+    int diskLosses(PeerId peer) {
+        return diskLosses.getOrDefault(peer, 0);
     }
 
     /** Lets the member run its replica again from its next start on, after its node has run another program. */

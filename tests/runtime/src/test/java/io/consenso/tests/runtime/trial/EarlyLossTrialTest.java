@@ -24,6 +24,8 @@ class EarlyLossTrialTest {
     private static final String EARLY = "disks lost before all nodes have joined";
     private static final String STOPPED = "runs that an early loss has stopped";
     private static final String WITHOUT_LATE = "formed without late nodes";
+    private static final Set<FaultKind> KINDS =
+            Set.of(FaultKind.LATE_START, FaultKind.WIPED_DISK, FaultKind.LOST_DISK, FaultKind.LEAVE, FaultKind.CUT);
 
     private static Trial<?> small(Trial<?> trial) {
         return trial.replicas(3).groups(1).clients(1).faultyFor(Duration.ofSeconds(8));
@@ -38,10 +40,22 @@ class EarlyLossTrialTest {
     }
 
     @Test
+    void aDiskThatReturnsIsReplacedIfTheGroupHasNeverCountedIt() {
+        Trial<?> trial = small(TrialContract.trial(new TestedRaft()))
+                .schedule(FaultSchedule.parse("0s wiped-disk n1 0.008s"))
+                .faults(options -> options.withKinds(KINDS));
+
+        assertThat(trial.runOnce(83).effects()).containsEntry("lost disks that return", 1L);
+    }
+
+    @Test
     @Tag("long")
     void onlyAGroupThatWasFormedWithoutTheLateFounderStops() {
+        // A leader that is still in office would give n3 its vote, so n3 starts only after the longest election
+        // timeout.
         Trial<?> trial = small(TrialContract.trial(new TestedRaft()))
-                .schedule(FaultSchedule.parse("0s late-start n3 7s; 6s wiped-disk n1 0.5s"));
+                .faultyFor(Duration.ofSeconds(14))
+                .schedule(FaultSchedule.parse("0s late-start n3 13s; 6s wiped-disk n1 0.5s"));
 
         assertThat(LongStream.rangeClosed(3, 6)
                         .mapToObj(seed -> trial.runOnce(seed).effects()))
@@ -53,10 +67,8 @@ class EarlyLossTrialTest {
     @Tag("long")
     @Test
     void everyWayToStartAndEveryEndOccurs() {
-        Set<FaultKind> kinds =
-                Set.of(FaultKind.LATE_START, FaultKind.WIPED_DISK, FaultKind.LOST_DISK, FaultKind.LEAVE, FaultKind.CUT);
         Campaign.Outcome outcome = new Campaign(
-                        small(TrialContract.trial(new TestedRaft())).faults(options -> options.withKinds(kinds)))
+                        small(TrialContract.trial(new TestedRaft())).faults(options -> options.withKinds(KINDS)))
                 .seeds(1, 200)
                 .run();
 
