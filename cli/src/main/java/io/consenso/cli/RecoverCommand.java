@@ -95,6 +95,10 @@ final class RecoverCommand extends DirectoryCommand {
             description = "Who has decided it; your user name by default.")
     private String author;
 
+    /** For the Helm chart, whose user continues with other commands than the advice would name. */
+    @Option(names = "--no-advice", hidden = true)
+    private boolean omitsAdvice;
+
     record Result(boolean done, long lastIndex, long lastEpoch, long committedIndex, String refusal) {}
 
     /** The path is null if this node has moved nothing aside. */
@@ -118,7 +122,7 @@ final class RecoverCommand extends DirectoryCommand {
             report = run(addresses, progress);
         }
         print(
-                Stream.concat(report.toString().lines(), Stream.of(advice(report)))
+                Stream.concat(report.toString().lines(), omitsAdvice ? Stream.empty() : Stream.of(advice(report)))
                         .toList(),
                 new Result(
                         yes,
