@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the leader to replace the storage of a member that has a new disk, as an operator does. It repeats a request that
  * has failed, and adds the member again if a leader has only removed it. It ends when the group counts the disk, when the
- * node loses that disk too, or if the node was no member. An earlier disk that returns is treated like the new one.
+ * node loses that disk too, or if the node was no member. It asks about whichever disk the node has, which may be an
+ * earlier one that a fault has mounted again.
  */
 final class DiskReplacement {
     private static final Duration INTERVAL = Duration.ofMillis(50);
