@@ -54,17 +54,17 @@ final class ByteLimit {
     /**
      * Returns the room in the next batch.
      *
-     * @param longBytes the part of the used bytes that is in one {@linkplain #isLong long} batch. That batch occupies one link
-     *     or disk after the other. If it used up the window, each of them would idle for the rest of its way.
+     * @param exemptBytes the part of the used bytes that counts only under overload, when short queues matter more than busy
+     *     links
      */
-    long room(long usedBytes, long longBytes, double stretch, boolean isCostHidden) {
-        long countedBytes = isOverloaded ? usedBytes : usedBytes - longBytes;
+    long room(long usedBytes, long exemptBytes, double stretch, boolean isCostHidden) {
+        long countedBytes = isOverloaded ? usedBytes : usedBytes - exemptBytes;
         return Math.min((long) ((double) bytesMax * stretch) - countedBytes, batchBytesMax(isCostHidden));
     }
 
-    /** Returns whether a batch is far longer than its room, because it has a long command. */
-    boolean isLong(long batchBytes, boolean isCostHidden) {
-        return batchBytes > 2 * batchBytesMax(isCostHidden);
+    /** Returns whether a command or a batch has over twice the length at which a batch ends. */
+    boolean isLong(long bytes, boolean isCostHidden) {
+        return bytes > 2 * batchBytesMax(isCostHidden);
     }
 
     /** On a narrow path, short batches keep all links and disks busy at the same time. */

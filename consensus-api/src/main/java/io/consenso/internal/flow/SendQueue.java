@@ -178,6 +178,8 @@ public final class SendQueue<T extends SendQueue.Item> {
         window.setTimeLeft(firstDeadline(lastDeadlineNanos) - nowNanos);
         boolean mayGrow = !ordinary.isEmpty() && nowNanos >= renewsUntilNanos;
         window.setWaitingSince(mayGrow ? ordinary.element().arrivedNanos(timeoutNanos) : nowNanos, nowNanos);
+        Item first = ordinary.peek();
+        window.setNextCommandBytes(first == null ? 0 : first.bytes() / Math.max(1, first.commands()));
         commandRoom = window.commandRoom(burstCommands(nowNanos), nowNanos);
         byteRoom = Math.max(1, window.byteRoom());
         isBacklogged |= commandRoom == 0;

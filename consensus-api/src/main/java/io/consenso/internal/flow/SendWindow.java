@@ -37,9 +37,11 @@ final class SendWindow {
     private long answeredCommands;
     private long answeredBytes;
 
-    // The length of the last long batch, and the total of the sent bytes after it.
+    // The length of the last long batch, and the value of sentBytes that includes it.
     private long longBatchBytes;
     private long longBatchEndBytes;
+
+    private long nextCommandBytes;
 
     private long activeAtNanos;
     private long busySinceNanos;
@@ -114,6 +116,11 @@ final class SendWindow {
     /** Sets when the oldest waiting command has arrived. Until a deadline is missed, the window grows with its wait. */
     void setWaitingSince(long arrivedNanos, long nowNanos) {
         waitedNanos = isOverloaded(nowNanos) ? 0 : Math.max(0, nowNanos - arrivedNanos);
+    }
+
+    /** Sets the length of the oldest waiting command. */
+    void setNextCommandBytes(long bytes) {
+        nextCommandBytes = bytes;
     }
 
     /** Returns about how long the last answer has waited for the work of other senders. */
@@ -205,8 +212,17 @@ final class SendWindow {
         // late.
         long spareNanos = Math.max(0, leftNanos - last.nanos());
         double stretch = 1 + (double) Math.min(waitedNanos, spareNanos) / (double) (waitedNanos + leftNanos);
-        long longBytes = answeredBytes < longBatchEndBytes ? longBatchBytes : 0;
-        return byteLimit.room(sentBytes - answeredBytes, longBytes, stretch, isCostHidden);
+        return byteLimit.room(sentBytes - answeredBytes, exemptBytes(), stretch, isCostHidden);
+    }
+
+    /**
+     * Returns the length of a long batch that is under way, if short commands may follow it beyond the window. Such a
+     * batch occupies one link or disk after the other, and each of them would idle for the rest of its way. Another long
+     * command must wait, or each sender would begin an overload with one more than the links can carry in time.
+     */
+    private long exemptBytes() {
+        boolean isUnderWay = answeredBytes < longBatchEndBytes;
+        return isUnderWay && !byteLimit.isLong(nextCommandBytes, isCostHidden) ? longBatchBytes : 0;
     }
 
     /** Expired commands are not repeated. If they were lost, only the answer to a later one frees their places. */
