@@ -216,13 +216,15 @@ final class SendWindow {
     }
 
     /**
-     * Returns the length of a long batch that is under way, if short commands may follow it beyond the window. Such a
-     * batch occupies one link or disk after the other, and each of them would idle for the rest of its way. Another long
-     * command must wait, or each sender would begin an overload with one more than the links can carry in time.
+     * Returns the length of the last long batch while it is under way, because it does not count towards the window. Such
+     * a batch occupies one link or disk after the other, and each of them would idle for the rest of its way. It does count
+     * if another long command directly follows it. Senders of only long commands would otherwise begin an overload with
+     * more than the links can carry in time.
      */
     private long exemptBytes() {
         boolean isUnderWay = answeredBytes < longBatchEndBytes;
-        return isUnderWay && !byteLimit.isLong(nextCommandBytes, isCostHidden) ? longBatchBytes : 0;
+        boolean isSeries = sentBytes == longBatchEndBytes && byteLimit.isLong(nextCommandBytes, isCostHidden);
+        return isUnderWay && !isSeries ? longBatchBytes : 0;
     }
 
     /** Expired commands are not repeated. If they were lost, only the answer to a later one frees their places. */

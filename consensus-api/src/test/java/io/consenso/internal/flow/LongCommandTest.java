@@ -25,7 +25,7 @@ class LongCommandTest {
     }
 
     @Test
-    void anotherLongCommandWaits() {
+    void aLongCommandDirectlyAfterItWaits() {
         assertThat(offer(2, LONG_BYTES)).isOne();
     }
 
