@@ -57,9 +57,11 @@ final class ByteLimit {
      * @param exemptBytes the part of the used bytes that counts only under overload, when short queues matter more than busy
      *     links
      */
-    long room(long usedBytes, long exemptBytes, double stretch, boolean isCostHidden) {
+    long room(long usedBytes, long exemptBytes, long commands, double stretch, boolean isCostHidden) {
         long countedBytes = isOverloaded ? usedBytes : usedBytes - exemptBytes;
-        return Math.min((long) ((double) bytesMax * stretch) - countedBytes, batchBytesMax(isCostHidden));
+        // A single long command does not use up the first window.
+        long limit = commands == 1 && bytesMax == FIRST_BYTES ? NARROW_BYTES : bytesMax;
+        return Math.min((long) ((double) limit * stretch) - countedBytes, batchBytesMax(isCostHidden));
     }
 
     /** Returns whether a command or a batch has over twice the length at which a batch ends. */

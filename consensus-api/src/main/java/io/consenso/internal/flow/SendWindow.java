@@ -212,7 +212,7 @@ final class SendWindow {
         // late.
         long spareNanos = Math.max(0, leftNanos - last.nanos());
         double stretch = 1 + (double) Math.min(waitedNanos, spareNanos) / (double) (waitedNanos + leftNanos);
-        return byteLimit.room(sentBytes - answeredBytes, exemptBytes(), stretch, isCostHidden);
+        return byteLimit.room(sentBytes - answeredBytes, exemptBytes(), commands(), stretch, isCostHidden);
     }
 
     /**
