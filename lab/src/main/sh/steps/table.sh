@@ -103,6 +103,7 @@ search overload          1 lab/simulate --threads="$(nproc)" --seeds-min=20 --ov
 search partitions        3 lab/simulate --threads="$(nproc)" --seeds-min=20 --partitions
 search several-faults    3 lab/explore --cases=10 --shares
 search starts            2 lab/explore --cases=1 --script=starts
+# A few seeds are known to fail; see docs/internals/faults.md.
 step soak search-healthy-load 600 - lab/simulate --threads="$(nproc)" --seeds-min=20 --healthy-load --seed=SEED --engine=both --minutes=8
 
 disks='consensus-storage-rocksdb/.*/(PowerLoss|FailingDisk)Test'
